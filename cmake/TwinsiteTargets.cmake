@@ -45,6 +45,18 @@ if(TWINSITE_FUZZ)
   target_compile_options(twinsite_options INTERFACE -fsanitize=fuzzer-no-link)
 endif()
 
+# What nearly every file includes is read once: that is half of the time it takes to compile. ccache needs
+# -fpch-preprocess. GCC 12 forgets, with precompiled headers, which warnings libstdc++ has silenced in its own code.
+set(TWINSITE_USUAL_HEADERS <algorithm> <array> <chrono> <filesystem> <functional> <map> <memory> <optional> <set>
+                           <string> <vector> <fmt/format.h> <tl/expected.hpp>)
+target_compile_options(twinsite_options INTERFACE "$<$<CXX_COMPILER_ID:GNU>:-fpch-preprocess>")
+if(CMAKE_CXX_COMPILER_ID STREQUAL GNU AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 13)
+  target_compile_options(twinsite_options INTERFACE -Wno-stringop-overread)
+endif()
+add_library(twinsite_headers OBJECT cmake/headers.cpp)
+target_link_libraries(twinsite_headers PRIVATE twinsite_options tl::expected fmt::fmt)
+target_precompile_headers(twinsite_headers PRIVATE ${TWINSITE_USUAL_HEADERS})
+
 # twinsite_library(NAME SOURCES ... [LINK public libraries] [PRIVATE C libraries, hidden from users])
 function(twinsite_library name)
   cmake_parse_arguments(ARG "" "" "SOURCES;LINK;PRIVATE" ${ARGN})
@@ -53,6 +65,7 @@ function(twinsite_library name)
     twinsite_${name}
     PUBLIC twinsite_options tl::expected ${ARG_LINK}
     PRIVATE fmt::fmt ${ARG_PRIVATE})
+  target_precompile_headers(twinsite_${name} REUSE_FROM twinsite_headers)
 endfunction()
 
 # A program carries the C++ runtime: half of what a monitor costs would be to link it at start. As an object, fmt comes
@@ -72,6 +85,7 @@ function(twinsite_program target)
   cmake_parse_arguments(ARG "" "OUTPUT;DESTINATION" "SOURCES;LINK" ${ARGN})
   add_executable(${target} ${ARG_SOURCES})
   target_link_libraries(${target} PRIVATE twinsite_options fmt::fmt ${ARG_LINK})
+  target_precompile_headers(${target} REUSE_FROM twinsite_headers)
   twinsite_carry_runtime(${target})
   set_target_properties(${target} PROPERTIES OUTPUT_NAME ${ARG_OUTPUT}
                                              RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/bin)
@@ -80,6 +94,17 @@ function(twinsite_program target)
     install(TARGETS ${target} RUNTIME DESTINATION ${ARG_DESTINATION})
     set_property(GLOBAL APPEND PROPERTY TWINSITE_INSTALLED ${target})
   endif()
+endfunction()
+
+# twinsite_test_code(TARGET...): tests and their helpers are compiled more often than they are run.
+function(twinsite_test_code)
+  foreach(target ${ARGN})
+    target_link_libraries(${target} PRIVATE fmt::fmt GTest::gmock GTest::gtest)
+    target_compile_options(${target} PRIVATE -O0)
+    set_target_properties(${target} PROPERTIES TWINSITE_TEST ON
+                                               RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/tests)
+    target_precompile_headers(${target} REUSE_FROM twinsite_test_headers)
+  endforeach()
 endfunction()
 
 # twinsite_test(NAME LABEL unit|contract|recorded|host|cluster [BESIDE_OTHERS] SOURCES ... LINK ...)
@@ -97,11 +122,7 @@ function(twinsite_test name)
   add_executable(${target} ${ARG_SOURCES})
   target_link_libraries(${target} PRIVATE twinsite_options twinsite_test_support fmt::fmt ${ARG_LINK}
                                           GTest::gmock GTest::gtest GTest::gtest_main)
-  target_compile_options(${target} PRIVATE -O0) # compiled more often than run
-  set_target_properties(${target} PROPERTIES TWINSITE_TEST ON
-                                             RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/tests)
-  target_precompile_headers(${target} REUSE_FROM twinsite_test_headers)
-  target_compile_options(${target} PRIVATE $<$<CXX_COMPILER_ID:GNU>:-fpch-preprocess>) # for ccache
+  twinsite_test_code(${target})
   gtest_discover_tests(
     ${target}
     TEST_PREFIX ${ARG_LABEL}.

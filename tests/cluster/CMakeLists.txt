@@ -1,5 +1,6 @@
 # Scenarios in the lab: real nodes, one after the other in one cluster, because they are one story.
 add_library(twinsite_lab_session STATIC lab_session.cpp)
+twinsite_test_code(twinsite_lab_session)
 target_link_libraries(twinsite_lab_session PUBLIC twinsite_options twinsite_lab_scenario fmt::fmt GTest::gtest)
 target_compile_definitions(twinsite_lab_session PRIVATE TWINSITE_LAB_FOLDER="${PROJECT_SOURCE_DIR}/lab"
                                                         TWINSITE_BUILD_FOLDER="${PROJECT_BINARY_DIR}")
@@ -10,7 +11,7 @@ function(twinsite_scenarios name)
   cmake_parse_arguments(arg "" "LABEL;TIMEOUT" "SOURCES" ${ARGN})
   add_executable(test_cluster_${name} ${arg_SOURCES})
   target_link_libraries(test_cluster_${name} PRIVATE twinsite_lab_session GTest::gtest_main)
-  set_target_properties(test_cluster_${name} PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/tests)
+  twinsite_test_code(test_cluster_${name})
   add_test(NAME cluster.${name} COMMAND test_cluster_${name})
   set_tests_properties(cluster.${name} PROPERTIES LABELS ${arg_LABEL} TIMEOUT ${arg_TIMEOUT} RUN_SERIAL TRUE)
 endfunction()
@@ -36,6 +37,7 @@ twinsite_scenarios(upgrade LABEL upgrade TIMEOUT 3600 SOURCES upgrade_test.cpp)
 
 # Four nodes and one LUN, label "moves": `./run moves`.
 add_library(twinsite_moves_lab STATIC moves_lab.cpp)
+twinsite_test_code(twinsite_moves_lab)
 target_link_libraries(twinsite_moves_lab PUBLIC twinsite_lab_session)
 target_compile_definitions(twinsite_moves_lab PRIVATE TWINSITE_LAB_FOLDER="${PROJECT_SOURCE_DIR}/lab"
                                                       TWINSITE_BUILD_FOLDER="${PROJECT_BINARY_DIR}")

@@ -1,27 +1,10 @@
 # What nearly every test includes, read once: two thirds of the time that a test takes to compile. Built as tests are.
-add_library(twinsite_test_headers OBJECT headers.cpp)
+add_library(twinsite_test_headers OBJECT ${PROJECT_SOURCE_DIR}/cmake/headers.cpp)
 target_link_libraries(twinsite_test_headers PRIVATE twinsite_options tl::expected fmt::fmt GTest::gmock GTest::gtest)
-target_compile_options(twinsite_test_headers PRIVATE -O0 $<$<CXX_COMPILER_ID:GNU>:-fpch-preprocess>)
+target_compile_options(twinsite_test_headers PRIVATE -O0)
 set_target_properties(twinsite_test_headers PROPERTIES TWINSITE_TEST ON)
-target_precompile_headers(
-  twinsite_test_headers
-  PRIVATE
-  <algorithm>
-  <array>
-  <chrono>
-  <filesystem>
-  <fstream>
-  <functional>
-  <map>
-  <optional>
-  <set>
-  <string>
-  <thread>
-  <vector>
-  <fmt/format.h>
-  <gmock/gmock.h>
-  <gtest/gtest.h>
-  <tl/expected.hpp>)
+target_precompile_headers(twinsite_test_headers PRIVATE ${TWINSITE_USUAL_HEADERS} <fstream> <thread> <gmock/gmock.h>
+                                                        <gtest/gtest.h>)
 
 # Each file of fakes and helpers serves one subject; tests link this one library.
 add_library(
@@ -48,3 +31,4 @@ target_compile_definitions(twinsite_test_topologies
                                    TWINSITE_SCENARIOS="${PROJECT_SOURCE_DIR}/tests/unit/site/scenarios")
 add_library(twinsite_test_fake_host STATIC fake_host.cpp)
 target_link_libraries(twinsite_test_fake_host PUBLIC twinsite_test_support twinsite_hypervisor)
+twinsite_test_code(twinsite_test_support twinsite_test_topologies twinsite_test_fake_host)
