@@ -1,8 +1,8 @@
-add_library(twinsite_iscsi_target_agent STATIC target_agent.cpp backing_watch.cpp description.cpp engine_choice.cpp
-                                               local_addresses.cpp network_check.cpp settings.cpp worker.cpp)
-target_link_libraries(twinsite_iscsi_target_agent PUBLIC twinsite_options twinsite_block twinsite_ocf
-                                                         twinsite_process twinsite_target
-                                                  PRIVATE fmt::fmt)
+twinsite_library(
+  iscsi_target_agent
+  SOURCES target_agent.cpp backing_watch.cpp description.cpp engine_choice.cpp local_addresses.cpp
+          network_check.cpp settings.cpp worker.cpp
+  LINK twinsite_block twinsite_ocf twinsite_process twinsite_target)
 twinsite_program(
   agent_iscsi_target
   OUTPUT iscsi-target

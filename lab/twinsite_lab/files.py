@@ -5,7 +5,7 @@ import uuid
 
 from . import pdu as pdus
 from . import root
-from .layout import CACHE, GUEST_OFFSET, SOURCE, STATE, LabError
+from .layout import CACHE, GUEST_OFFSET, OWN_DISK, SOURCE, STATE, LabError, device_of
 from .node import own_disk
 from .process import run
 
@@ -129,5 +129,6 @@ def lay_out_nodes(layout):
         values = {
             "STATE": STATE, "MANAGEMENT": node.management, "CLUSTER": node.cluster, "STORAGE": node.storage,
             "HOST_UUID": identity, "MACHINE_ID": identity.hex, "TIME_ZONE": TIME_ZONES[node.number % len(TIME_ZONES)],
+            "LOOP_DISKS": ",".join(f"{device_of(index)}:{name}" for index, name in enumerate(node.disks) if index >= OWN_DISK),
         }  # fmt: skip
         write(STATE / "nodes" / f"{node.name}.env", "".join(f"{key}={value}\n" for key, value in values.items()))

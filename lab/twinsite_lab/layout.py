@@ -19,6 +19,12 @@ MACHINE_ADDRESS = MANAGEMENT + ".1"  # the lab's side of the management network
 GUEST_OFFSET = 1024 * 1024  # of the first guest's slice in a LUN, and their distance
 NETWORKS = ("cluster", "storage")  # those that faults touch
 ALL_NETWORKS = ("management", *NETWORKS)
+OWN_DISK = 15  # the last of the sixteen disks that user-mode Linux has; the LUNs' come from 0 on
+
+
+def device_of(index):
+    """A node's disk for a LUN. Those beyond the kernel's own are loop devices (lab/node/services)."""
+    return f"/dev/ubd{chr(ord('a') + index)}" if index < OWN_DISK else f"/dev/loop{index}"
 
 
 class LabError(Exception):
@@ -98,7 +104,7 @@ class Layout:
         for name, volume in self.volumes.items():
             for node, device in volume.nodes.items():
                 disks = self.nodes[node].disks
-                expected = f"/dev/ubd{chr(ord('a') + len(disks))}"
+                expected = device_of(len(disks))
                 if device != expected:
                     raise LabError(f"{self.path}: {name} on {node} must be {expected} in the lab, not {device}")
                 disks.append(volume.name)

@@ -9,10 +9,7 @@ import time
 from pathlib import Path
 
 from . import kernel, network, root
-from .layout import ALL_NETWORKS, CACHE, SOURCE, STATE, LabError
-
-
-OWN_DISK = 15  # its number; the LUNs' come from 0 on
+from .layout import ALL_NETWORKS, CACHE, OWN_DISK, SOURCE, STATE, LabError
 
 
 def own_disk(node):
@@ -59,7 +56,7 @@ def suite_of(node):
 
 
 def command_line(node):
-    disks = [f"ubd{index}={STATE}/disks/{node.name}-{name}.img" for index, name in enumerate(node.disks)]
+    disks = [f"ubd{index}={STATE}/disks/{node.name}-{name}.img" for index, name in enumerate(node.disks[:OWN_DISK])]
     if own_disk(node).exists():
         disks += [f"ubd{OWN_DISK}={own_disk(node)}", f"lab_disk=/dev/ubd{chr(ord('a') + OWN_DISK)}"]
     wires = [

@@ -1,4 +1,4 @@
-// As many LUNs as a node of the lab can have resync at once, again and again, while guests write and
+// Sixteen LUNs resync at once, again and again, while guests write and
 // Corosync shares the wires: nobody may be taken for dead. TWINSITE_LOAD_MINUTES: 10 when left out.
 #include "lab/scenario/script.hpp"
 #include "tests/cluster/lab_session.hpp"
@@ -8,10 +8,10 @@
 
 #include <fmt/format.h>
 #include <gtest/gtest.h>
-#include <nlohmann/json.hpp>
 
 #include <cstdlib>
 #include <filesystem>
+#include <nlohmann/json.hpp>
 
 namespace twinsite::lab {
 namespace {
@@ -20,7 +20,8 @@ using Json = nlohmann::ordered_json;
 using std::chrono::minutes;
 using std::chrono::seconds;
 
-constexpr int all_luns = 15;   // the nodes' sixteenth disk is their own
+constexpr int all_luns = 16;
+constexpr int ubd_disks = 15;  // lab/README.md
 constexpr int more_guests = 4; // each on a LUN of its own
 
 /// The usual lab with more LUNs, which are like those it has.
@@ -32,7 +33,9 @@ std::filesystem::path many_luns() {
     for (int index = static_cast<int>(luns.size()); index < all_luns; ++index) {
         const bool first_site = index % 2 == 0;
         const std::string name = fmt::format("more{:02}", index + 1);
-        const std::string disk = fmt::format("/dev/ubd{}", static_cast<char>('a' + index));
+        const std::string disk = index < ubd_disks
+                                     ? fmt::format("/dev/ubd{}", static_cast<char>('a' + index))
+                                     : fmt::format("/dev/loop{}", index);
         Json lun = luns.at(first_site ? "red" : "blue");
         for (auto& copy : lun["mirror"]["nodes"]) {
             copy = disk;
@@ -93,12 +96,14 @@ std::string missing_sync(Stage& stage) {
     return {};
 }
 
-/// How often Corosync wrote TEXT on all nodes.
+/// How often Corosync, Pacemaker or the kernel wrote TEXT on all nodes.
 std::int64_t times_logged(Script& script, const std::string& text) {
     std::int64_t count = 0;
     for (const std::string& node : script.stage().plan().node_names) {
-        const std::string lines = script.run(
-            node, fmt::format("cat /var/log/corosync/*.log | grep -c '{}' || true", text));
+        const std::string lines =
+            script.run(node, fmt::format("(cat /var/log/corosync/*.log /var/log/pacemaker/*.log; "
+                                         "dmesg) | grep -c '{}' || true",
+                                         text));
         count += parse_integer(trim(lines), 0, 1000000).value_or(0);
     }
     return count;
@@ -110,6 +115,8 @@ EventResult resync_under_load(Stage& stage) {
     const auto before = boots(stage);
     const auto lost_tokens = times_logged(script, "A processor failed");
     const auto late_tokens = times_logged(script, "Token has not been received");
+    const auto failures = times_logged(script, "Updating failcount");
+    script.must(times_logged(script, "A new membership") > 0, "Corosync's log can be read");
     const TimePoint end = stage.now() + wanted_time();
     unsigned rounds = 0;
     while (stage.now() < end) {
@@ -126,6 +133,9 @@ EventResult resync_under_load(Stage& stage) {
                             times_logged(script, "Token has not been received") - late_tokens));
     script.must(times_logged(script, "A processor failed") == lost_tokens,
                 "Corosync never took a node for lost");
+    script.must(times_logged(script, "Updating failcount") == failures, "no monitor failed");
+    script.tell(fmt::format("mirrors that took their peer for lost: {}",
+                            times_logged(script, "PingAck did not arrive")));
     must_not_be_fenced(script, before);
     script.must_not_restart();
     await_home(script, seconds(120));

@@ -45,6 +45,32 @@ EventResult host_loses_all_networks(Stage& stage) {
     return script.done();
 }
 
+/// Behind the topology's back one site has more votes. In a cut it is quorate, and has the other
+/// one switched off over a network of its own: that one must not have written in the meantime.
+EventResult cut_between_unequal_sites(Stage& stage) {
+    Script script(stage);
+    await_home(script, seconds(120));
+    const std::string smaller = winning_site(stage.plan());
+    const std::string larger = other_site(stage.plan(), smaller);
+    const std::string voter = nodes_of(stage.plan(), larger).back();
+    const auto concerned = guests_of(stage.plan(), smaller);
+    script.run(voter, "corosync-quorumtool -v 2");
+    script.must(stage.hold(seconds(5), [&] { return missing_service(stage); }), "all count on");
+    script.must(script.lab().cut({}), "cut");
+    script.await(seconds(30), "the smaller site stands still",
+                 [&] { return still_heard(stage, concerned); });
+    script.must(stage.hold(seconds(20), [&] { return still_heard(stage, concerned); }),
+                "and stays so");
+    for (const std::string& node : nodes_of(stage.plan(), smaller)) {
+        script.must(script.lab().power(node, "off"), "it is switched off");
+        script.run(voter, "stonith_admin --confirm " + node);
+    }
+    script.await(seconds(240), "all guests count in " + larger,
+                 [&] { return missing_in(stage, larger); });
+    script.must_not_restart(concerned);
+    return script.done();
+}
+
 /// A host of each site dies, one comes back: three of four votes, and what is missing was fenced.
 EventResult one_of_two_hosts_returns(Stage& stage) {
     Script script(stage);
@@ -236,6 +262,11 @@ TEST_F(KeepHome, a_clock_goes_back) {
 TEST_F(KeepHome, a_clock_goes_forward) {
     play(
         {"keep-home-clock-forward", "a clock is two hours fast at a takeover", clock_goes_forward});
+}
+TEST_F(KeepHome, a_cut_between_unequal_sites) {
+    play({"keep-home-unequal", "one site has more votes, and the link is cut",
+          cut_between_unequal_sites});
+    LabSession::end(); // its votes are not the topology's any more
 }
 
 TEST_F(Majority, a_host_loses_all_its_networks) {

@@ -2,7 +2,7 @@
 add_executable(mirror_in_node bad_input_test.cpp conformance_test.cpp mirror_test.cpp pair.cpp surroundings_test.cpp)
 target_link_libraries(mirror_in_node PRIVATE twinsite_options twinsite_process fmt::fmt GTest::gmock
                                              GTest::gtest GTest::gtest_main)
-set_target_properties(mirror_in_node PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/tests)
+twinsite_test_code(mirror_in_node)
 
 # One node for each group of tests; label "host" runs with every `./run test`, "scenarios" with `./run scenarios`.
 function(mirror_in_node name label filter timeout)
