@@ -45,13 +45,14 @@ if(TWINSITE_FUZZ)
   target_compile_options(twinsite_options INTERFACE -fsanitize=fuzzer-no-link)
 endif()
 
-# What nearly every file includes is read once: that is half of the time it takes to compile. ccache needs
-# -fpch-preprocess. GCC 12 forgets, with precompiled headers, which warnings libstdc++ has silenced in its own code.
+# What nearly every file includes is read once: a third of the time it takes to compile. ccache needs -fpch-preprocess.
 set(TWINSITE_USUAL_HEADERS <algorithm> <array> <chrono> <filesystem> <functional> <map> <memory> <optional> <set>
                            <string> <vector> <fmt/format.h> <tl/expected.hpp>)
 target_compile_options(twinsite_options INTERFACE "$<$<CXX_COMPILER_ID:GNU>:-fpch-preprocess>")
-if(CMAKE_CXX_COMPILER_ID STREQUAL GNU AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 13)
-  target_compile_options(twinsite_options INTERFACE -Wno-stringop-overread)
+# With precompiled headers GCC sees overruns in every std::string that is moved. Packages are built without them, and
+# with these warnings.
+if(CMAKE_CXX_COMPILER_ID STREQUAL GNU AND NOT CMAKE_DISABLE_PRECOMPILE_HEADERS)
+  target_compile_options(twinsite_options INTERFACE -Wno-stringop-overread -Wno-array-bounds)
 endif()
 add_library(twinsite_headers OBJECT cmake/headers.cpp)
 target_link_libraries(twinsite_headers PRIVATE twinsite_options tl::expected fmt::fmt)
