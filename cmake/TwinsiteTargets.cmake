@@ -49,10 +49,10 @@ endif()
 set(TWINSITE_USUAL_HEADERS <algorithm> <array> <chrono> <filesystem> <functional> <map> <memory> <optional> <set>
                            <string> <vector> <fmt/format.h> <tl/expected.hpp>)
 target_compile_options(twinsite_options INTERFACE "$<$<CXX_COMPILER_ID:GNU>:-fpch-preprocess>")
-# With precompiled headers GCC sees overruns in every std::string that is moved. Packages are built without them, and
-# with these warnings.
+# libstdc++ silences three false warnings in <bits/char_traits.h>, and GCC loses such pragmas in a precompiled header.
+# Packages are built without one, and with these warnings.
 if(CMAKE_CXX_COMPILER_ID STREQUAL GNU AND NOT CMAKE_DISABLE_PRECOMPILE_HEADERS)
-  target_compile_options(twinsite_options INTERFACE -Wno-stringop-overread -Wno-array-bounds)
+  target_compile_options(twinsite_options INTERFACE -Wno-stringop-overread -Wno-array-bounds -Wno-stringop-overflow)
 endif()
 add_library(twinsite_headers OBJECT cmake/headers.cpp)
 target_link_libraries(twinsite_headers PRIVATE twinsite_options tl::expected fmt::fmt)
