@@ -1,6 +1,6 @@
 // A snapshot that nobody merged, a disk copied to another place: the guest then writes where its
 // file does not point, and a start from the file would lose all of that.
-#include "agents/vm/vm_agent.hpp"
+#include "agents/vm/disks.hpp"
 
 #include <twinsite/base/bounded.hpp>
 #include <twinsite/base/text.hpp>
@@ -44,43 +44,13 @@ Error left_out(const std::string& target, const std::string& where) {
                         printable(target, 16), where)};
 }
 
-} // namespace
-
-std::vector<DiskDrift> VmAgent::look_at_disks(const Definition& definition,
-                                              const Deadline& deadline) {
-    const auto live = adapters_.maintenance.live_description(
-        definition.identity, deadline.within(adapters_.clock, timeout));
-    auto running =
-        live ? hypervisor::parse_definition(*live) : Result<Definition>(fail(live.error()));
-    if (!running || running->disks.empty()) {
-        return {};
-    }
-    // A disk may have been left and come back to since the start: a snapshot that the file names
-    // by now, and that was merged after all.
-    for (const auto& [target, source] : newest_.settled_on()) {
-        const auto started = running->started_with.find(target);
-        if (started != running->started_with.end()) {
-            started->second = source;
-        }
-    }
-    auto drift = hypervisor::disk_drift(definition, *running);
-    NewestData newest = newest_data_of(drift, request_.meta("on_node"));
-    if (newest.empty()) {
-        newest_.settle(running->disks);
-    }
-    const NewestData known = newest_.read();
-    newest.insert(newest.end(), known.begin(), known.end());
-    note_newest_data(still_used(newest, running->disks));
-    return drift;
-}
-
-void VmAgent::note_newest_data(const NewestData& newest) {
-    const NewestData known = newest_.read();
-    if (known == newest && !newest_.untold()) {
+void note_newest_data(const Context& context, const NewestData& newest) {
+    const NewestData known = context.newest.read();
+    if (known == newest && !context.newest.untold()) {
         return;
     }
-    newest_.set_untold(true); // first: whatever happens now, it is told in the end
-    newest_.write(newest);
+    context.newest.set_untold(true); // first: whatever happens now, it is told in the end
+    context.newest.write(newest);
     for (const NewestDataOf& disk : newest) {
         if (std::find(known.begin(), known.end(), disk) == known.end()) {
             log::warning("disk {} of the guest writes to {}, its file says {}: a start from the "
@@ -88,38 +58,70 @@ void VmAgent::note_newest_data(const NewestData& newest) {
                          disk.target, disk.runs_on, disk.file_says);
         }
     }
-    tell_cluster(newest);
+    tell_cluster(context, newest);
 }
 
-void VmAgent::tell_cluster(const NewestData& newest) {
-    const auto told = newest.empty()
-                          ? change_resource({"--meta", "--delete-parameter", newest_data_attribute})
-                          : change_resource({"--meta", "--set-parameter", newest_data_attribute,
-                                             "--parameter-value", to_text(newest)});
-    newest_.set_untold(!told);
+} // namespace
+
+std::vector<DiskDrift> look_at_disks(const Context& context, const Definition& definition,
+                                     const Deadline& deadline) {
+    const auto live = context.maintenance.live_description(definition.identity,
+                                                           deadline.within(context.clock, timeout));
+    auto running =
+        live ? hypervisor::parse_definition(*live) : Result<Definition>(fail(live.error()));
+    if (!running || running->disks.empty()) {
+        return {};
+    }
+    // A disk may have been left and come back to since the start: a snapshot that the file names
+    // by now, and that was merged after all.
+    for (const auto& [target, source] : context.newest.settled_on()) {
+        const auto started = running->started_with.find(target);
+        if (started != running->started_with.end()) {
+            started->second = source;
+        }
+    }
+    auto drift = hypervisor::disk_drift(definition, *running);
+    NewestData newest = newest_data_of(drift, context.request.meta("on_node"));
+    if (newest.empty()) {
+        context.newest.settle(running->disks);
+    }
+    const NewestData known = context.newest.read();
+    newest.insert(newest.end(), known.begin(), known.end());
+    note_newest_data(context, still_used(newest, running->disks));
+    return drift;
+}
+
+void tell_cluster(const Context& context, const NewestData& newest) {
+    const auto told =
+        newest.empty()
+            ? change_resource(context, {"--meta", "--delete-parameter", newest_data_attribute})
+            : change_resource(context, {"--meta", "--set-parameter", newest_data_attribute,
+                                        "--parameter-value", to_text(newest)});
+    context.newest.set_untold(!told);
     if (!told) {
         log::info("the other nodes do not learn where its newest data is: {}",
                   told.error().message);
     }
 }
 
-ocf::Outcome VmAgent::check_disks(const Definition& definition, const Deadline& deadline) {
-    const auto drift = look_at_disks(definition, deadline);
+ocf::Outcome check_disks(const Context& context, const Definition& definition,
+                         const Deadline& deadline) {
+    const auto drift = look_at_disks(context, definition, deadline);
     return drift.empty() ? ocf::Outcome::ok()
                          : ocf::Outcome::of(ocf::ExitCode::degraded,
                                             sentence(drift.front(), definition.identity.name));
 }
 
-NewestData VmAgent::known_newest_data() const {
-    NewestData known = newest_.read();
-    const NewestData told = parse_newest_data(request_.meta(newest_data_attribute));
+NewestData known_newest_data(const Context& context) {
+    NewestData known = context.newest.read();
+    const NewestData told = parse_newest_data(context.request.meta(newest_data_attribute));
     known.insert(known.end(), told.begin(), told.end());
     return known;
 }
 
-Status VmAgent::check_newest_data(const Definition& definition) {
-    const std::string node(request_.meta("on_node"));
-    const NewestData known = known_newest_data();
+Status check_newest_data(const Context& context, const Definition& definition) {
+    const std::string node(context.request.meta("on_node"));
+    const NewestData known = known_newest_data(context);
     for (const hypervisor::Disk& disk : definition.disks) {
         for (const NewestDataOf& newest : known) {
             // An administrator who named another disk since has decided; not so one who only
@@ -137,7 +139,8 @@ Status VmAgent::check_newest_data(const Definition& definition) {
         }
         using Overlay = std::optional<std::filesystem::path>;
         const auto overlay = bounded_by_files<Overlay>(
-            disk.source, [image = disk.source, settled = newest_.settled()]() -> Result<Overlay> {
+            disk.source,
+            [image = disk.source, settled = context.newest.settled()]() -> Result<Overlay> {
                 return hypervisor::newer_overlay(image, settled);
             });
         if (overlay && *overlay) {

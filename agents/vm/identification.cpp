@@ -1,41 +1,47 @@
-// Which domain the resource's guest is: by its file, by the agent's note, by its mark.
-#include "agents/vm/vm_agent.hpp"
+#include "agents/vm/identification.hpp"
+
+#include "agents/vm/observe.hpp"
 
 #include <twinsite/log/log.hpp>
 
 #include <fmt/format.h>
 
-#include <algorithm>
-
 namespace twinsite::vm {
 
 namespace {
 
-constexpr Milliseconds daemon_timeout{5000};
+constexpr Milliseconds hold_timeout{5000};
+constexpr Milliseconds poll_interval{300};
+
+bool mark_settled(const Context& context, const DomainIdentity& identity,
+                  const Deadline& deadline) {
+    const auto marked = context.hypervisor.mark(identity, context.request.resource(),
+                                                hypervisor::Mark::settled, deadline);
+    if (!marked) {
+        log::info("the domain carries no mark of this resource: {}", marked.error().message);
+    }
+    return marked.has_value();
+}
 
 } // namespace
 
-Deadline VmAgent::soon(const Deadline& deadline) const {
-    return deadline.within(adapters_.clock,
-                           std::min(daemon_timeout, deadline.left(adapters_.clock) / 2));
-}
-
 Result<std::optional<hypervisor::DomainIdentity>>
-VmAgent::identity_without_definition(const Deadline& deadline) {
-    if (auto named = read_identity(settings_.config); named) {
+identity_without_definition(const Context& context, const Deadline& deadline) {
+    if (auto named = read_identity(context.settings.config); named) {
         return *named;
     }
-    if (auto noted = note_.read(); noted) {
+    if (auto noted = context.note.read(); noted) {
         return noted;
     }
-    const auto marked = adapters_.hypervisor.find_marked(request_.resource(), soon(deadline));
+    const auto marked =
+        context.hypervisor.find_marked(context.request.resource(), soon(context, deadline));
     if (marked) {
         return *marked ? std::optional((*marked)->identity) : std::nullopt;
     }
-    if (auto filed = adapters_.processes.find_marked(request_.resource()); filed) {
+    if (auto filed = context.processes.find_marked(context.request.resource()); filed) {
         return filed;
     }
-    const auto any = adapters_.processes.any(request_.resource());
+    const auto any = context.processes.any(context.request.resource());
     if (any && !*any) {
         return std::nullopt;
     }
@@ -46,23 +52,23 @@ VmAgent::identity_without_definition(const Deadline& deadline) {
 }
 
 Result<std::optional<hypervisor::DomainIdentity>>
-VmAgent::other_self(const DomainIdentity& identity, const Definition* definition,
-                    const Observation& seen, const Deadline& deadline) {
-    auto former = former_self(identity, deadline);
+other_self(const Context& context, const DomainIdentity& identity, const Definition* definition,
+           const Observation& seen, const Deadline& deadline) {
+    auto former = former_self(context, identity, deadline);
     if (!former || *former) {
         return former;
     }
     // One name is one active domain to libvirt: when that is the guest, there is no namesake.
-    return is_gone(seen) ? namesake(identity, definition, deadline) : std::nullopt;
+    return is_gone(seen) ? namesake(context, identity, definition, deadline) : std::nullopt;
 }
 
 Result<std::optional<hypervisor::DomainIdentity>>
-VmAgent::former_self(const DomainIdentity& identity, const Deadline& deadline) {
-    auto noted = note_.read();
+former_self(const Context& context, const DomainIdentity& identity, const Deadline& deadline) {
+    auto noted = context.note.read();
     if (!noted || hypervisor::same_domain(*noted, identity)) {
         return std::nullopt;
     }
-    const Observation seen = observe(*noted, deadline);
+    const Observation seen = observe(context, *noted, deadline);
     const Judgement judgement = judge(seen);
     if (judgement.verdict == Verdict::unknown) {
         return fail(ErrorKind::unreachable,
@@ -75,15 +81,16 @@ VmAgent::former_self(const DomainIdentity& identity, const Deadline& deadline) {
     return runs ? noted : std::nullopt;
 }
 
-Result<std::optional<hypervisor::DomainIdentity>> VmAgent::namesake(const DomainIdentity& identity,
-                                                                    const Definition* definition,
-                                                                    const Deadline& deadline) {
+Result<std::optional<hypervisor::DomainIdentity>> namesake(const Context& context,
+                                                           const DomainIdentity& identity,
+                                                           const Definition* definition,
+                                                           const Deadline& deadline) {
     const DomainIdentity by_name{.name = identity.name, .uuid = ""};
-    const auto process = adapters_.processes.find(by_name);
+    const auto process = context.processes.find(by_name);
     if (process && !*process) {
         return std::nullopt; // it costs libvirt no question
     }
-    const auto found = adapters_.hypervisor.find(by_name, soon(deadline));
+    const auto found = context.hypervisor.find(by_name, soon(context, deadline));
     if (!found) {
         return fail(found.error().in("whether it runs under another UUID is unknown"));
     }
@@ -91,13 +98,14 @@ Result<std::optional<hypervisor::DomainIdentity>> VmAgent::namesake(const Domain
         return std::nullopt;
     }
     const DomainIdentity& other = (*found)->identity;
-    const auto marked = adapters_.hypervisor.find_marked(request_.resource(), soon(deadline));
+    const auto marked =
+        context.hypervisor.find_marked(context.request.resource(), soon(context, deadline));
     if (marked && *marked && (*marked)->identity == other) {
         return other;
     }
     // Not started for this resource: somebody else's, unless it lives on the same disks.
     const auto live =
-        adapters_.maintenance.live_description(other, soon(deadline))
+        context.maintenance.live_description(other, soon(context, deadline))
             .and_then([](const std::string& xml) { return hypervisor::parse_definition(xml); });
     if (!live || definition == nullptr) {
         return fail(ErrorKind::conflict,
@@ -114,51 +122,55 @@ Result<std::optional<hypervisor::DomainIdentity>> VmAgent::namesake(const Domain
     return std::nullopt;
 }
 
-Error VmAgent::runs_as(const DomainIdentity& other) {
+Error runs_as(const DomainIdentity& other) {
     return {ErrorKind::conflict,
             fmt::format("it runs as {}, not as its file says: stop it before its UUID changes",
                         hypervisor::to_string(other))};
 }
 
-void VmAgent::note_and_mark(const DomainIdentity& identity, const Deadline& deadline) {
-    note_.write(identity);
-    if (mark_settled(identity, deadline)) {
-        migration_.remove();
+void note_and_mark(const Context& context, const DomainIdentity& identity,
+                   const Deadline& deadline) {
+    context.note.write(identity);
+    if (mark_settled(context, identity, deadline)) {
+        context.migration.remove();
     }
 }
 
-bool VmAgent::mark_settled(const DomainIdentity& identity, const Deadline& deadline) {
-    const auto marked = adapters_.hypervisor.mark(identity, request_.resource(),
-                                                  hypervisor::Mark::settled, deadline);
-    if (!marked) {
-        log::info("the domain carries no mark of this resource: {}", marked.error().message);
-    }
-    return marked.has_value();
-}
-
-void VmAgent::remember(const Observation& seen, const Deadline& deadline) {
+void remember(const Context& context, const Observation& seen, const Deadline& deadline) {
     if (seen.daemon != Answer::present || !seen.domain.active()) {
         return;
     }
     const DomainIdentity& identity = seen.domain.identity;
-    const bool noted = note_.read() == identity;
-    note_.write(identity);
-    const bool left_behind = migration_.exists();
+    const bool noted = context.note.read() == identity;
+    context.note.write(identity);
+    const bool left_behind = context.migration.exists();
     if ((noted && !left_behind) || judge(seen).verdict != Verdict::healthy) {
         return;
     }
     // The mark of a migration stays as long as anybody is at it: its agent, or libvirt.
-    const auto held = migration_.hold();
+    const auto held = context.migration.hold();
     if (!held) {
         return;
     }
-    const auto job = adapters_.hypervisor.job(identity, soon(deadline));
+    const auto job = context.hypervisor.job(identity, soon(context, deadline));
     const bool busy = job && *job != hypervisor::Job::none;
-    const bool settled = job && !busy && mark_settled(identity, soon(deadline));
+    const bool settled = job && !busy && mark_settled(context, identity, soon(context, deadline));
     // What stays is found by the next monitor.
     if (settled || (!busy && !left_behind)) {
-        migration_.remove();
+        context.migration.remove();
     }
+}
+
+Result<FileDescriptor> hold_migration(const Context& context) {
+    auto held = context.migration.hold();
+    poll_until(context.clock, context.request.deadline.within(context.clock, hold_timeout),
+               poll_interval, [&] {
+                   if (!held) {
+                       held = context.migration.hold();
+                   }
+                   return held || held.error().kind != ErrorKind::conflict;
+               });
+    return held;
 }
 
 } // namespace twinsite::vm

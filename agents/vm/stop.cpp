@@ -1,3 +1,9 @@
+#include "agents/vm/disks.hpp"
+#include "agents/vm/identification.hpp"
+#include "agents/vm/observe.hpp"
+#include "agents/vm/saving.hpp"
+#include "agents/vm/stop_ladder.hpp"
+#include "agents/vm/storage_watch.hpp"
 #include "agents/vm/vm_agent.hpp"
 
 #include <twinsite/log/log.hpp>
@@ -31,132 +37,24 @@ std::string what_holds(const Observation& seen) {
                        hypervisor::to_string(seen.domain.state));
 }
 
-} // namespace
-
-ocf::Outcome VmAgent::stop() {
-    if (!note_.read() && !has_driver()) {
-        log::warning("libvirt has no driver for the hypervisor {}, and nothing was started by it "
-                     "since this host booted: correct the parameter hypervisor",
-                     settings_.hypervisor);
-        return ocf::Outcome::ok();
-    }
-    const auto definition = read_definition(settings_.config);
-    if (definition) {
-        return stop_every_self(definition->identity, &*definition);
-    }
-    log::warning("{}", definition.error().message);
-    const auto identity = identity_without_definition(request_.deadline);
-    if (!identity) {
-        return ocf::Outcome::of(ocf::ExitCode::error, identity.error().message);
-    }
-    // Without one, nothing here carries this resource's name, and nothing was started for it.
-    return *identity ? stop_every_self(**identity, nullptr) : ocf::Outcome::ok();
-}
-
-bool VmAgent::has_driver() {
-    if (!names_driver(settings_.hypervisor)) {
+/// False when libvirt can run nothing by the parameter hypervisor.
+bool has_driver(const Context& context) {
+    if (!names_driver(context.settings.hypervisor)) {
         return false;
     }
-    const auto any = adapters_.processes.any(request_.resource());
+    const auto any = context.processes.any(context.request.resource());
     if (any || any.error().kind != ErrorKind::not_installed) {
         return true; // its guests are processes, and these are looked for whatever libvirt says
     }
-    const auto asked =
-        adapters_.hypervisor.find_marked(request_.resource(), soon(request_.deadline));
+    const auto asked = context.hypervisor.find_marked(context.request.resource(),
+                                                      soon(context, context.request.deadline));
     return asked || asked.error().kind != ErrorKind::not_installed;
 }
 
-ocf::Outcome VmAgent::stop_every_self(const DomainIdentity& identity,
-                                      const Definition* definition) {
-    const auto noted = note_.read();
-    const auto former = former_self(identity, request_.deadline);
-    const bool both = former && *former && is_active(observe(identity, request_.deadline));
-    const Milliseconds left = request_.deadline.left(adapters_.clock);
-    ocf::Outcome former_end =
-        end_self(former, request_.deadline.within(adapters_.clock, both ? left / 2 : left));
-    ocf::Outcome own_end = stop_domain(identity, definition);
-    if (former_end.code != ocf::ExitCode::success) {
-        note_.write(*noted); // it is still the only one who knows
-        return former_end;
-    }
-    if (own_end.code != ocf::ExitCode::success) {
-        return own_end;
-    }
-    ocf::Outcome rest =
-        end_self(namesake(identity, definition, request_.deadline), request_.deadline);
-    return rest.code == ocf::ExitCode::success ? own_end : rest;
-}
-
-ocf::Outcome VmAgent::end_self(const Result<std::optional<DomainIdentity>>& other,
-                               const Deadline& deadline) {
-    if (!other) {
-        return ocf::Outcome::of(ocf::ExitCode::error, other.error().message);
-    }
-    if (!*other) {
-        return ocf::Outcome::ok();
-    }
-    log::notice("{}", runs_as(**other).message);
-    return end_domain(**other, nullptr, deadline);
-}
-
-ocf::Outcome VmAgent::stop_domain(const DomainIdentity& identity, const Definition* definition) {
-    if (!copied_from(identity).empty()) {
-        return end_domain(identity, nullptr, request_.deadline); // nothing of that one is ours
-    }
-    std::string left_behind;
-    if (definition != nullptr) {
-        // Against the file as it was: other nodes may keep that.
-        const auto drift = look_at_disks(*definition, request_.deadline);
-        left_behind = drift.empty() ? std::string() : sentence(drift.front(), identity.name);
-    }
-    if (settings_.save_config && definition != nullptr && save_configuration(identity)) {
-        left_behind.clear();
-    }
-    if (!settings_.state_folder.empty()) {
-        if (save_state(identity)) {
-            log::notice("domain {} was saved", identity.name);
-        } else if (is_active(observe(identity, request_.deadline))) {
-            set_stale_state_aside(identity);
-        }
-    }
-    ocf::Outcome end = end_domain(identity, definition, request_.deadline);
-    if (end.code == ocf::ExitCode::success) {
-        end.reason = left_behind;
-    }
-    return end;
-}
-
-ocf::Outcome VmAgent::end_domain(const DomainIdentity& identity, const Definition* definition,
-                                 const Deadline& deadline) {
-    const TimePoint began = adapters_.clock.now();
-    const StopSchedule schedule =
-        schedule_stop({.modes = settings_.shutdown_modes,
-                       .force = settings_.force_stop,
-                       .kill = definition != nullptr && is_given_up(*definition, deadline),
-                       .reserve = settings_.shutdown_reserve,
-                       .timeout = settings_.shutdown_timeout},
-                      deadline.left(adapters_.clock));
-    StopProgress progress;
-    for (;;) {
-        const Observation seen = observe(identity, deadline);
-        progress.elapsed = std::chrono::duration_cast<Milliseconds>(adapters_.clock.now() - began);
-        const StopStep step = next_stop_step(schedule, progress, seen);
-        if (step == StopStep::done) {
-            note_.remove();
-            migration_.remove();
-            health_.forget();
-            return ocf::Outcome::ok();
-        }
-        if (step == StopStep::give_up) {
-            return ocf::Outcome::of(ocf::ExitCode::error, what_holds(seen));
-        }
-        take(step, identity, definition, schedule, progress, Deadline(began + schedule.end));
-    }
-}
-
-bool VmAgent::ask(const DomainIdentity& identity, hypervisor::ShutdownMode mode,
-                  StopProgress& progress, const Deadline& deadline) {
-    const auto asked = adapters_.hypervisor.request_shutdown(identity, mode, deadline);
+/// Whether the request was delivered.
+bool ask(const Context& context, const DomainIdentity& identity, hypervisor::ShutdownMode mode,
+         StopProgress& progress, const Deadline& deadline) {
+    const auto asked = context.hypervisor.request_shutdown(identity, mode, deadline);
     progress.asked |= asked.has_value();
     progress.modes_not_offered += !asked && asked.error().kind == ErrorKind::conflict ? 1 : 0;
     log::info("domain {} {} to shut down by {}{}", identity.name,
@@ -165,14 +63,15 @@ bool VmAgent::ask(const DomainIdentity& identity, hypervisor::ShutdownMode mode,
     return asked.has_value();
 }
 
-void VmAgent::take(StopStep step, const DomainIdentity& identity, const Definition* definition,
-                   const StopSchedule& schedule, StopProgress& progress, const Deadline& end) {
-    hypervisor::Hypervisor& hypervisor = adapters_.hypervisor;
-    const Deadline soon = end.within(adapters_.clock, call_timeout);
+void take(const Context& context, StopStep step, const DomainIdentity& identity,
+          const Definition* definition, const StopSchedule& schedule, StopProgress& progress,
+          const Deadline& end) {
+    hypervisor::Hypervisor& hypervisor = context.hypervisor;
+    const Deadline soon = end.within(context.clock, call_timeout);
     // Never the last of the time: the next way must have its turn.
     const Deadline rung =
-        end.within(adapters_.clock, std::min(std::max(schedule.reserve / 3, call_timeout),
-                                             end.left(adapters_.clock) / 2));
+        end.within(context.clock, std::min(std::max(schedule.reserve / 3, call_timeout),
+                                           end.left(context.clock) / 2));
     const auto harder = [&](const Status& status, const char* what) {
         log::notice("{} of domain {}{}", what, identity.name,
                     status ? "" : ": " + status.error().message);
@@ -201,7 +100,7 @@ void VmAgent::take(StopStep step, const DomainIdentity& identity, const Definiti
         return;
     case StopStep::resume:
         progress.resumed = true;
-        if (definition == nullptr || probe_disks(*definition, soon, call_timeout)) {
+        if (definition == nullptr || probe_disks(context, *definition, soon, call_timeout)) {
             static_cast<void>(hypervisor.resume(identity, soon));
         }
         break;
@@ -210,13 +109,13 @@ void VmAgent::take(StopStep step, const DomainIdentity& identity, const Definiti
         static_cast<void>(hypervisor.wake_up(identity, soon));
         break;
     case StopStep::ask:
-        if (!ask(identity, schedule.modes[progress.modes_tried++], progress, soon)) {
+        if (!ask(context, identity, schedule.modes[progress.modes_tried++], progress, soon)) {
             return;
         }
         break;
     case StopStep::ask_automatically:
         progress.asked_automatically = true;
-        if (!ask(identity, hypervisor::ShutdownMode::automatic, progress, soon)) {
+        if (!ask(context, identity, hypervisor::ShutdownMode::automatic, progress, soon)) {
             return;
         }
         break;
@@ -228,14 +127,134 @@ void VmAgent::take(StopStep step, const DomainIdentity& identity, const Definiti
                "forced destroy");
         break;
     case StopStep::terminate_process:
-        harder(adapters_.processes.signal(identity, hypervisor::KillMode::terminate), "SIGTERM");
+        harder(context.processes.signal(identity, hypervisor::KillMode::terminate), "SIGTERM");
         break;
     case StopStep::kill_process:
         progress.killed = true;
-        harder(adapters_.processes.signal(identity, hypervisor::KillMode::kill), "SIGKILL");
+        harder(context.processes.signal(identity, hypervisor::KillMode::kill), "SIGKILL");
         break;
     }
-    adapters_.clock.pause(first_force ? first_look_after_force : poll_interval);
+    context.clock.pause(first_force ? first_look_after_force : poll_interval);
+}
+
+/// The ladder alone.
+ocf::Outcome end_domain(const Context& context, const DomainIdentity& identity,
+                        const Definition* definition, const Deadline& deadline) {
+    const TimePoint began = context.clock.now();
+    const StopSchedule schedule =
+        schedule_stop({.modes = context.settings.shutdown_modes,
+                       .force = context.settings.force_stop,
+                       .kill = definition != nullptr && is_given_up(context, *definition, deadline),
+                       .reserve = context.settings.shutdown_reserve,
+                       .timeout = context.settings.shutdown_timeout},
+                      deadline.left(context.clock));
+    StopProgress progress;
+    for (;;) {
+        const Observation seen = observe(context, identity, deadline);
+        progress.elapsed = std::chrono::duration_cast<Milliseconds>(context.clock.now() - began);
+        const StopStep step = next_stop_step(schedule, progress, seen);
+        if (step == StopStep::done) {
+            context.note.remove();
+            context.migration.remove();
+            context.health.forget();
+            return ocf::Outcome::ok();
+        }
+        if (step == StopStep::give_up) {
+            return ocf::Outcome::of(ocf::ExitCode::error, what_holds(seen));
+        }
+        take(context, step, identity, definition, schedule, progress,
+             Deadline(began + schedule.end));
+    }
+}
+
+/// Stop the domain, for good or by saving it.
+ocf::Outcome stop_domain(const Context& context, const DomainIdentity& identity,
+                         const Definition* definition) {
+    if (!copied_from(context, identity).empty()) {
+        return end_domain(context, identity, nullptr,
+                          context.request.deadline); // nothing of that one is ours
+    }
+    std::string left_behind;
+    if (definition != nullptr) {
+        // Against the file as it was: other nodes may keep that.
+        const auto drift = look_at_disks(context, *definition, context.request.deadline);
+        left_behind = drift.empty() ? std::string() : sentence(drift.front(), identity.name);
+    }
+    if (context.settings.save_config && definition != nullptr &&
+        save_configuration(context, identity)) {
+        left_behind.clear();
+    }
+    if (!context.settings.state_folder.empty()) {
+        if (save_state(context, identity)) {
+            log::notice("domain {} was saved", identity.name);
+        } else if (is_active(observe(context, identity, context.request.deadline))) {
+            set_stale_state_aside(context, identity);
+        }
+    }
+    ocf::Outcome end = end_domain(context, identity, definition, context.request.deadline);
+    if (end.code == ocf::ExitCode::success) {
+        end.reason = left_behind;
+    }
+    return end;
+}
+
+/// Nothing to do is a success.
+ocf::Outcome end_self(const Context& context, const Result<std::optional<DomainIdentity>>& other,
+                      const Deadline& deadline) {
+    if (!other) {
+        return ocf::Outcome::of(ocf::ExitCode::error, other.error().message);
+    }
+    if (!*other) {
+        return ocf::Outcome::ok();
+    }
+    log::notice("{}", runs_as(**other).message);
+    return end_domain(context, **other, nullptr, deadline);
+}
+
+/// Stop the guest, also under another identity than its file's.
+ocf::Outcome stop_every_self(const Context& context, const DomainIdentity& identity,
+                             const Definition* definition) {
+    const auto noted = context.note.read();
+    const auto former = former_self(context, identity, context.request.deadline);
+    const bool both =
+        former && *former && is_active(observe(context, identity, context.request.deadline));
+    const Milliseconds left = context.request.deadline.left(context.clock);
+    ocf::Outcome former_end = end_self(
+        context, former, context.request.deadline.within(context.clock, both ? left / 2 : left));
+    ocf::Outcome own_end = stop_domain(context, identity, definition);
+    if (former_end.code != ocf::ExitCode::success) {
+        context.note.write(*noted); // it is still the only one who knows
+        return former_end;
+    }
+    if (own_end.code != ocf::ExitCode::success) {
+        return own_end;
+    }
+    ocf::Outcome rest =
+        end_self(context, namesake(context, identity, definition, context.request.deadline),
+                 context.request.deadline);
+    return rest.code == ocf::ExitCode::success ? own_end : rest;
+}
+
+} // namespace
+
+ocf::Outcome VmAgent::stop() {
+    if (!context_.note.read() && !has_driver(context_)) {
+        log::warning("libvirt has no driver for the hypervisor {}, and nothing was started by it "
+                     "since this host booted: correct the parameter hypervisor",
+                     context_.settings.hypervisor);
+        return ocf::Outcome::ok();
+    }
+    const auto definition = read_definition(context_.settings.config);
+    if (definition) {
+        return stop_every_self(context_, definition->identity, &*definition);
+    }
+    log::warning("{}", definition.error().message);
+    const auto identity = identity_without_definition(context_, context_.request.deadline);
+    if (!identity) {
+        return ocf::Outcome::of(ocf::ExitCode::error, identity.error().message);
+    }
+    // Without one, nothing here carries this resource's name, and nothing was started for it.
+    return *identity ? stop_every_self(context_, **identity, nullptr) : ocf::Outcome::ok();
 }
 
 } // namespace twinsite::vm

@@ -1,4 +1,6 @@
-#include "agents/vm/vm_agent.hpp"
+#include "agents/vm/storage_watch.hpp"
+
+#include "agents/vm/observe.hpp"
 
 #include <twinsite/base/text.hpp>
 #include <twinsite/log/log.hpp>
@@ -24,6 +26,7 @@ constexpr Milliseconds stuck_after{60000};
 /// For a host's name, where the disks answer the guest's own host, and only the guest has no
 /// connection.
 constexpr const char* here = ".";
+constexpr Milliseconds time_to_fail_again{300};
 constexpr std::int64_t turn_seconds = 10;
 constexpr Milliseconds question_timeout{2000};
 
@@ -31,14 +34,13 @@ std::int64_t seconds(TimePoint::duration duration) {
     return std::chrono::duration_cast<std::chrono::seconds>(duration).count();
 }
 
-} // namespace
-
-bool VmAgent::is_storage_silent(const Definition& definition, const Observation& seen,
-                                StorageLoss& loss) {
+/// Whether the disks of a running guest have been silent to it. Costs no packet.
+bool is_storage_silent(const Context& context, const Definition& definition,
+                       const Observation& seen, StorageLoss& loss) {
     if (seen.process != Answer::present) {
         return false;
     }
-    const auto silence = adapters_.storage.silence(definition, seen.guest_process.pid);
+    const auto silence = context.storage.silence(definition, seen.guest_process.pid);
     if (!silence || (*silence && **silence < suspicious_silence)) {
         return false;
     }
@@ -48,37 +50,37 @@ bool VmAgent::is_storage_silent(const Definition& definition, const Observation&
 
 /// Only the daemon knows which disks the guest has: one that stands in its file may have been taken
 /// out, or never put in. Media in drives come and go.
-bool VmAgent::lacks_a_connection(const Definition& definition, const Observation& seen,
-                                 const Deadline& deadline) {
+bool lacks_a_connection(const Context& context, const Definition& definition,
+                        const Observation& seen, const Deadline& deadline) {
     if (seen.process != Answer::present) {
         return false;
     }
     auto running =
-        adapters_.maintenance.live_description(definition.identity, deadline)
+        context.maintenance.live_description(definition.identity, deadline)
             .and_then([](const std::string& xml) { return hypervisor::parse_definition(xml); });
     if (!running) {
         log::info("which disks the guest has is not known: {}", running.error().message);
         return false;
     }
     std::erase_if(running->disks, [](const hypervisor::Disk& disk) { return disk.removable; });
-    const auto silence = adapters_.storage.silence(*running, seen.guest_process.pid);
+    const auto silence = context.storage.silence(*running, seen.guest_process.pid);
     return silence && !*silence;
 }
 
 /// libiscsi notes by the wall clock when to connect again: when that is set back meanwhile, the
 /// guest stands still for as long.
-Judgement VmAgent::watch_connection(const std::optional<StorageLoss>& noted,
-                                    const Definition& definition, const Observation& seen,
-                                    const Judgement& judgement, const Deadline& deadline) {
-    const TimePoint now = adapters_.clock.now();
+Judgement watch_connection(const Context& context, const std::optional<StorageLoss>& noted,
+                           const Definition& definition, const Observation& seen,
+                           const Judgement& judgement, const Deadline& deadline) {
+    const TimePoint now = context.clock.now();
     StorageLoss loss{.since = now, .reached_on = here};
     if (noted && noted->reached_on == here) {
         loss = *noted;
     }
     const bool stuck =
-        now - loss.since >= stuck_after && lacks_a_connection(definition, seen, deadline);
-    loss.given_up = stuck && settings_.storage_timeout > Milliseconds(0);
-    loss_.write(loss);
+        now - loss.since >= stuck_after && lacks_a_connection(context, definition, seen, deadline);
+    loss.given_up = stuck && context.settings.storage_timeout > Milliseconds(0);
+    context.loss.write(loss);
     if (!stuck) {
         return judgement;
     }
@@ -90,85 +92,44 @@ Judgement VmAgent::watch_connection(const std::optional<StorageLoss>& noted,
                          : Judgement{Verdict::degraded, how_long + ": restart it"};
 }
 
-Judgement VmAgent::watch_storage(const Definition& definition, const Observation& seen,
-                                 const Judgement& judgement, const Deadline& deadline) {
-    const bool paused = seen.domain.pause == hypervisor::PauseReason::io_error &&
-                        judgement.verdict == Verdict::degraded;
-    const auto noted = loss_.read();
-    StorageLoss loss{.since = adapters_.clock.now()};
-    const bool suspicious = paused || (judgement.verdict == Verdict::healthy &&
-                                       is_storage_silent(definition, seen, loss));
-    const Status answered = suspicious ? probe_disks(definition, deadline, disk_timeout) : Status();
-    if (answered && suspicious && !paused) {
-        return watch_connection(noted, definition, seen, judgement, deadline);
-    }
-    if (answered) {
-        if (noted) {
-            loss_.remove();
-        }
-        return judgement;
-    }
-    loss = noted && noted->reached_on != here ? *noted : loss;
-    if (next_loss_step(loss, adapters_.clock.now(), settings_.storage_timeout) ==
-        LossStep::look_elsewhere) {
-        loss.looked = adapters_.clock.now();
-        const std::string host = find_host_with_storage(definition, loss.reached_on, deadline);
-        // The same moment counts: a LUN that just came back is no host's trouble.
-        const bool only_there = !host.empty() && !probe_disks(definition, deadline, disk_timeout);
-        loss.reached_elsewhere = only_there ? loss.reached_elsewhere + 1 : 0;
-        loss.reached_on = only_there ? host : "";
-    }
-    const auto lasted = adapters_.clock.now() - loss.since;
-    loss.given_up =
-        next_loss_step(loss, adapters_.clock.now(), settings_.storage_timeout) == LossStep::give_up;
-    loss_.write(loss);
-    const std::string how_long =
-        fmt::format("its disks have not answered this host for {} s", seconds(lasted));
-    if (loss.given_up) {
-        return {Verdict::failed, how_long + ", but open on others: it is restarted there"};
-    }
-    if (paused || lasted < worth_telling) {
-        return judgement;
-    }
-    return {Verdict::degraded, fmt::format("{}: {}", how_long, answered.error().message)};
-}
-
-std::vector<std::string> VmAgent::other_hosts(const Deadline& deadline) {
-    const auto members = adapters_.commands.run_ok(
-        {.argv = {tool("crm_node"), "--partition"}, .input = {}, .environment = {}},
-        deadline.within(adapters_.clock, question_timeout));
+std::vector<std::string> other_hosts(const Context& context, const Deadline& deadline) {
+    const auto members = context.commands.run_ok(
+        {.argv = {tool(context, "crm_node"), "--partition"}, .input = {}, .environment = {}},
+        deadline.within(context.clock, question_timeout));
     if (!members) {
         log::info("which hosts could take the guest is not known: {}", members.error().message);
         return {};
     }
     std::vector<std::string> hosts = split(*members);
-    std::erase(hosts, request_.meta("on_node"));
+    std::erase(hosts, context.request.meta("on_node"));
     // Each time another one first: one that takes long must not use up the time of all.
     if (!hosts.empty()) {
-        const auto turn = static_cast<std::size_t>(
-                              seconds(adapters_.clock.now().time_since_epoch()) / turn_seconds) %
+        const auto turn = static_cast<std::size_t>(seconds(context.clock.now().time_since_epoch()) /
+                                                   turn_seconds) %
                           hosts.size();
         std::rotate(hosts.begin(), hosts.begin() + static_cast<std::ptrdiff_t>(turn), hosts.end());
     }
     return hosts;
 }
 
-std::string VmAgent::find_host_with_storage(const Definition& definition, const std::string& but,
-                                            const Deadline& deadline) {
+/// Another host on which the disks open; "" when none is found in time. Not BUT, unless it is
+/// the only one whose daemon can be asked.
+std::string find_host_with_storage(const Context& context, const Definition& definition,
+                                   const std::string& but, const Deadline& deadline) {
     // A third of the time is left for what follows.
-    const Deadline end = deadline.within(adapters_.clock, deadline.left(adapters_.clock) * 2 / 3);
+    const Deadline end = deadline.within(context.clock, deadline.left(context.clock) * 2 / 3);
     const auto opens_on = [&](const std::string& node) {
-        return daemon_uri_for(settings_, node).and_then([&](const std::string& uri) {
-            return adapters_.migrator.open_disks_on(uri, definition,
-                                                    end.within(adapters_.clock, host_timeout));
+        return daemon_uri_for(context.settings, node).and_then([&](const std::string& uri) {
+            return context.migrator.open_disks_on(uri, definition,
+                                                  end.within(context.clock, host_timeout));
         });
     };
     bool only_one = true;
-    for (const std::string& node : other_hosts(deadline)) {
+    for (const std::string& node : other_hosts(context, deadline)) {
         if (node == but) {
             continue;
         }
-        if (end.passed(adapters_.clock)) {
+        if (end.passed(context.clock)) {
             return {};
         }
         const auto opened = opens_on(node);
@@ -183,18 +144,110 @@ std::string VmAgent::find_host_with_storage(const Definition& definition, const 
     return !but.empty() && only_one && opens_on(but) ? but : std::string();
 }
 
-bool VmAgent::is_given_up(const Definition& definition, const Deadline& deadline) {
-    const auto loss = loss_.read();
+} // namespace
+
+Status probe_disks(const Context& context, const Definition& definition, const Deadline& deadline,
+                   Milliseconds timeout_per_disk, bool with_media) {
+    for (const hypervisor::Disk& disk : definition.disks) {
+        if (disk.optional || (disk.removable && !with_media)) {
+            continue;
+        }
+        auto answered = context.storage.probe(definition, disk,
+                                              deadline.within(context.clock, timeout_per_disk));
+        if (!answered) {
+            return answered;
+        }
+    }
+    return {};
+}
+
+Judgement resume_if_disks_answer(const Context& context, const Definition& definition,
+                                 const Judgement& judgement, const Deadline& deadline) {
+    if (auto answered = probe_disks(context, definition, deadline, disk_timeout); !answered) {
+        return {Verdict::degraded,
+                fmt::format("paused by an I/O error: {}", answered.error().message)};
+    }
+    const std::string full =
+        context.maintenance.full_disk(definition.identity, soon(context, deadline)).value_or("");
+    const auto resumed = context.hypervisor.resume(definition.identity, deadline);
+    if (!resumed) {
+        return {Verdict::degraded,
+                fmt::format("{}; {}", judgement.reason, resumed.error().message)};
+    }
+    // A guest whose disk still fails stops again at once.
+    context.clock.pause(time_to_fail_again);
+    Judgement after = judge(observe(context, definition.identity, deadline));
+    if (after.verdict == Verdict::healthy) {
+        log::notice("domain {} was paused by an I/O error; its disks answer, so it was resumed",
+                    definition.identity.name);
+    }
+    if (!full.empty() && after.resumable) {
+        after.reason = fmt::format("paused, because there is no space left for its disk {}: make "
+                                   "room there; it is tried again",
+                                   printable(full, 16));
+    }
+    return after;
+}
+
+Judgement watch_storage(const Context& context, const Definition& definition,
+                        const Observation& seen, const Judgement& judgement,
+                        const Deadline& deadline) {
+    const bool paused = seen.domain.pause == hypervisor::PauseReason::io_error &&
+                        judgement.verdict == Verdict::degraded;
+    const auto noted = context.loss.read();
+    StorageLoss loss{.since = context.clock.now()};
+    const bool suspicious = paused || (judgement.verdict == Verdict::healthy &&
+                                       is_storage_silent(context, definition, seen, loss));
+    const Status answered =
+        suspicious ? probe_disks(context, definition, deadline, disk_timeout) : Status();
+    if (answered && suspicious && !paused) {
+        return watch_connection(context, noted, definition, seen, judgement, deadline);
+    }
+    if (answered) {
+        if (noted) {
+            context.loss.remove();
+        }
+        return judgement;
+    }
+    loss = noted && noted->reached_on != here ? *noted : loss;
+    if (next_loss_step(loss, context.clock.now(), context.settings.storage_timeout) ==
+        LossStep::look_elsewhere) {
+        loss.looked = context.clock.now();
+        const std::string host =
+            find_host_with_storage(context, definition, loss.reached_on, deadline);
+        // The same moment counts: a LUN that just came back is no host's trouble.
+        const bool only_there =
+            !host.empty() && !probe_disks(context, definition, deadline, disk_timeout);
+        loss.reached_elsewhere = only_there ? loss.reached_elsewhere + 1 : 0;
+        loss.reached_on = only_there ? host : "";
+    }
+    const auto lasted = context.clock.now() - loss.since;
+    loss.given_up = next_loss_step(loss, context.clock.now(), context.settings.storage_timeout) ==
+                    LossStep::give_up;
+    context.loss.write(loss);
+    const std::string how_long =
+        fmt::format("its disks have not answered this host for {} s", seconds(lasted));
+    if (loss.given_up) {
+        return {Verdict::failed, how_long + ", but open on others: it is restarted there"};
+    }
+    if (paused || lasted < worth_telling) {
+        return judgement;
+    }
+    return {Verdict::degraded, fmt::format("{}: {}", how_long, answered.error().message)};
+}
+
+bool is_given_up(const Context& context, const Definition& definition, const Deadline& deadline) {
+    const auto loss = context.loss.read();
     if (!loss || !loss->given_up) {
         return false;
     }
-    const Deadline soon = deadline.within(adapters_.clock, disk_timeout);
-    const bool still =
-        loss->reached_on == here
-            ? lacks_a_connection(definition, observe(definition.identity, soon), soon)
-            : !probe_disks(definition, soon, disk_timeout);
+    const Deadline soon = deadline.within(context.clock, disk_timeout);
+    const bool still = loss->reached_on == here
+                           ? lacks_a_connection(context, definition,
+                                                observe(context, definition.identity, soon), soon)
+                           : !probe_disks(context, definition, soon, disk_timeout);
     if (!still) {
-        loss_.remove();
+        context.loss.remove();
     }
     return still;
 }

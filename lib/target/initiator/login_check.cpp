@@ -1,4 +1,3 @@
-// The only place that includes libiscsi.
 #include <twinsite/base/deadline.hpp>
 #include <twinsite/base/handle.hpp>
 #include <twinsite/base/text.hpp>

@@ -1,0 +1,67 @@
+// What one action of the agent works with.
+#pragma once
+
+#include "agents/vm/guest_health.hpp"
+#include "agents/vm/judge.hpp"
+#include "agents/vm/migration_file.hpp"
+#include "agents/vm/newest_data.hpp"
+#include "agents/vm/resource_identity.hpp"
+#include "agents/vm/settings.hpp"
+#include "agents/vm/storage_loss.hpp"
+#include "ocf/agent.hpp"
+
+#include <twinsite/hypervisor/guest_agent.hpp>
+#include <twinsite/hypervisor/hypervisor.hpp>
+#include <twinsite/hypervisor/maintenance.hpp>
+#include <twinsite/hypervisor/migration.hpp>
+#include <twinsite/hypervisor/storage_probe.hpp>
+#include <twinsite/process/command.hpp>
+
+#include <filesystem>
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace twinsite::vm {
+
+using hypervisor::Definition;
+using hypervisor::DomainIdentity;
+
+/// What the agent works with; all of it outlives the agent.
+struct Adapters {
+    hypervisor::Hypervisor& hypervisor;
+    hypervisor::Migrator& migrator;
+    hypervisor::GuestAgent& guest_agent;
+    hypervisor::Maintenance& maintenance;
+    hypervisor::GuestProcesses& processes;
+    hypervisor::StorageProbe& storage;
+    process::CommandRunner& commands;
+    Clock& clock;
+    std::filesystem::path note_folder;
+    std::filesystem::path network_folder = "/sys/class/net";
+};
+
+/// The adapters, what was asked for, and the notes that this host keeps of the resource.
+struct Context : Adapters {
+    const ocf::Request& request;
+    Settings settings;
+    IdentityNote note{note_folder, request.resource()};
+    MigrationFile migration{note_folder, request.resource()};
+    NewestDataNote newest{note_folder, request.resource()};
+    StorageLossNote loss{note_folder, request.resource()};
+    HealthNote health{note_folder, request.resource()};
+};
+
+/// A side matter of an action takes no more than a quarter of its time.
+[[nodiscard]] Deadline briefly(const Context& context);
+
+/// DEADLINE, or as long as one answer of the daemon may take.
+[[nodiscard]] Deadline soon(const Context& context, const Deadline& deadline);
+
+/// One of Pacemaker's programs.
+[[nodiscard]] std::string tool(const Context& context, const char* name);
+
+/// crm_resource on this resource, with these further arguments.
+Status change_resource(const Context& context, std::vector<std::string> arguments);
+
+} // namespace twinsite::vm
