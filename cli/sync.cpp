@@ -117,9 +117,9 @@ private:
         }
         const auto old = read_file(deploy::corosync_file);
         const auto* wanted = machines_.file(own_name(), deploy::corosync_file);
-        const std::string trouble = deploy::why_not_reloadable(old ? *old : "", wanted->content);
-        if (!trouble.empty()) {
-            return fail(ErrorKind::conflict, trouble);
+        const std::string reason = deploy::why_not_reloadable(old ? *old : "", wanted->content);
+        if (!reason.empty()) {
+            return fail(ErrorKind::conflict, reason);
         }
         steps_.push_back({.node = own_name(),
                           .what = "have Corosync read its new configuration",

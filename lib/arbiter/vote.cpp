@@ -41,26 +41,28 @@ Contest contest(const Hosts& hosts, const Standing& here, const WitnessState& se
     if (lead.hosts == ours) {
         return {};
     }
-    Names rivals = without(lead.hosts, here.members);
-    std::erase_if(rivals, [&](const std::string& host) { return seen.is_dead(host); });
-    if (both(ours, lead.hosts).empty() && !rivals.empty()) {
+    Names contenders = without(lead.hosts, here.members);
+    std::erase_if(contenders, [&](const std::string& host) { return seen.is_dead(host); });
+    if (both(ours, lead.hosts).empty() && !contenders.empty()) {
         return {Right::lost,
-                fmt::format("{} of {} goes on without this host", listed(rivals), site)};
+                fmt::format("{} of {} goes on without this host", listed(contenders), site)};
     }
     // Who is with so many has more right than anybody else can have.
     if (here.members.size() >= hosts.quorum()) {
         return {Right::to_take, fmt::format("{} takes the lead of {}", listed(ours), site)};
     }
     if (!here.was_quorate && here.ring_age < waits.start) {
-        return {Right::to_wait, fmt::format("{} may be starting, too", listed(rivals))};
+        return {Right::to_wait, fmt::format("{} may be starting, too", listed(contenders))};
     }
-    const bool others_first = std::any_of(rivals.begin(), rivals.end(), [&](const auto& host) {
-        const auto rival = seen.present.find(host);
-        return rival != seen.present.end() &&
-               (rival->second.members.contains(here.host) || outranks(rival->second, here));
-    });
-    if (others_first && here.ring_age < waits.rivals) {
-        return {Right::to_wait, fmt::format("{} may go on instead", listed(rivals))};
+    const bool others_first =
+        std::any_of(contenders.begin(), contenders.end(), [&](const auto& host) {
+            const auto contender = seen.present.find(host);
+            return contender != seen.present.end() &&
+                   (contender->second.members.contains(here.host) ||
+                    outranks(contender->second, here));
+        });
+    if (others_first && here.ring_age < waits.contenders) {
+        return {Right::to_wait, fmt::format("{} may go on instead", listed(contenders))};
     }
     return {Right::to_take, fmt::format("{} takes the lead of {}", listed(ours), site)};
 }

@@ -93,9 +93,9 @@ NLOHMANN_JSON_SERIALIZE_ENUM(Promoted, {{Promoted::no, "no"},
                                         {Promoted::partly, "partly"},
                                         {Promoted::yes, "yes"}})
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Questions, disks, mirrors, addresses, files, watchdog)
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(DiskReport, device, size_mib, holds, blank, missing, trouble)
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(MirrorReport, name, copy, promoted, trouble)
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(ReachReport, address, trouble)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(DiskReport, device, size_mib, holds, blank, missing, error)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(MirrorReport, name, copy, promoted, error)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(ReachReport, address, error)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(NodeReport, name, system, versions, time_ms, zone, memory_mib,
                                    watchdog, cluster_runs, disks, mirrors, reach, differing)
 

@@ -84,24 +84,24 @@ ReachReport look_for(const std::string& address, process::CommandRunner& runner,
     const std::int64_t headers = address.find(':') == std::string::npos ? 28 : 48;
     const std::string card = card_towards(address, runner, clock);
     if (card.empty()) {
-        return {.address = address, .trouble = "no network card leads there"};
+        return {.address = address, .error = "no network card leads there"};
     }
     const auto text = read_file(fmt::format("/sys/class/net/{}/mtu", card));
     const std::int64_t mtu =
         text ? parse_integer(trim(*text), 68, 65536).value_or(usual_mtu) : usual_mtu;
     const auto whole = ping(address, mtu - headers, runner, clock);
     if (whole) {
-        return {.address = address, .trouble = {}};
+        return {.address = address, .error = {}};
     }
     if (whole.error().kind == ErrorKind::not_installed) {
-        return {.address = address, .trouble = "not tried, ping is missing (package iputils-ping)"};
+        return {.address = address, .error = "not tried, ping is missing (package iputils-ping)"};
     }
     return {.address = address,
-            .trouble = ping(address, smallest, runner, clock)
-                           ? fmt::format("packets of {} bytes, the MTU of {}, do not come back: "
-                                         "make it the same on both nodes and all switches between",
-                                         mtu, card)
-                           : fmt::format("does not answer over {}", card)};
+            .error = ping(address, smallest, runner, clock)
+                         ? fmt::format("packets of {} bytes, the MTU of {}, do not come back: "
+                                       "make it the same on both nodes and all switches between",
+                                       mtu, card)
+                         : fmt::format("does not answer over {}", card)};
 }
 
 std::map<std::string, std::string> look_for_programs(process::CommandRunner& runner, Clock& clock) {

@@ -106,7 +106,7 @@ DiskReport look_at_disk(const std::string& device, process::CommandRunner& runne
     const auto holds = content ? signatures(device, runner, clock) : fail(content.error());
     if (!holds) {
         report.missing = !content && content.error().kind == ErrorKind::not_found;
-        report.trouble = holds.error().message;
+        report.error = holds.error().message;
         return report;
     }
     report.size_mib = content->size_mib;
@@ -125,7 +125,7 @@ MirrorReport look_at_mirror(const std::string& name, process::CommandRunner& run
     if (!said) {
         report.copy =
             said.error().kind == ErrorKind::not_installed ? Copy::not_configured : Copy::unknown;
-        report.trouble = said.error().message;
+        report.error = said.error().message;
         return report;
     }
     const auto generations = lines(said->out);
@@ -140,7 +140,7 @@ MirrorReport look_at_mirror(const std::string& name, process::CommandRunner& run
     } else if (trim(said->out + said->err).empty()) {
         report.copy = Copy::none;
     } else {
-        report.trouble = printable(said->error_text(), 200);
+        report.error = printable(said->error_text(), 200);
     }
     return report;
 }

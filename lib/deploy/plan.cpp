@@ -232,7 +232,7 @@ Result<std::vector<Step>> growth_steps(const Topology& topology, const Reports& 
     std::vector<Step> steps;
     for (const site::Replica& replica : volume.replicas) {
         const DiskReport* disk = find_disk(reports.at(replica.node), replica.disk);
-        if (disk != nullptr && disk->trouble.empty() && disk->size_mib >= wanted) {
+        if (disk != nullptr && disk->error.empty() && disk->size_mib >= wanted) {
             continue;
         }
         if (volume_in_pool(topology, replica.node, replica.disk).empty()) {

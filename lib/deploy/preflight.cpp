@@ -95,8 +95,8 @@ void check_disk(const std::string& subject, const Node& node, const Volume& volu
                 : disk.device + " is not there, and without \"size_mib\" it cannot be made");
         return;
     }
-    if (!disk.trouble.empty()) {
-        say(Verdict::error, disk.trouble);
+    if (!disk.error.empty()) {
+        say(Verdict::error, disk.error);
         return;
     }
     const std::string what = fmt::format("{}, {} MiB", disk.device, disk.size_mib);
@@ -143,11 +143,11 @@ void check_disks(const Topology& topology, const Node& node, const NodeReport& r
 void check_network(const Node& node, const NodeReport& report, std::vector<Check>& checks) {
     std::size_t reached = 0;
     for (const ReachReport& each : report.reach) {
-        if (each.trouble.empty()) {
+        if (each.error.empty()) {
             ++reached;
         } else {
             checks.push_back({node.name, "network", Verdict::error,
-                              fmt::format("{}: {}", each.address, each.trouble)});
+                              fmt::format("{}: {}", each.address, each.error)});
         }
     }
     if (reached == report.reach.size()) {

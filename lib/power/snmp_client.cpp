@@ -113,7 +113,7 @@ private:
         int command;
         std::span<const Oid> oids;
         std::vector<std::size_t> wanted;
-        Deadline patience; ///< with a device that says that it cannot answer now
+        Deadline busy_until; ///< with a device that says that it cannot answer now
         unsigned refusals = 0;
         bool repeated = false;
     };
@@ -128,7 +128,7 @@ private:
         Question question{.command = command,
                           .oids = oids,
                           .wanted = std::vector<std::size_t>(oids.size()),
-                          .patience = deadline.within(clock_, session_.target().timeout)};
+                          .busy_until = deadline.within(clock_, session_.target().timeout)};
         std::iota(question.wanted.begin(), question.wanted.end(), 0);
         while (!question.wanted.empty()) {
             const auto answer = ask(question, deadline);
@@ -189,9 +189,9 @@ private:
             return true;
         }
         const bool busy = is_busy(answer.errstat);
-        if (busy && !question.patience.passed(clock_) &&
+        if (busy && !question.busy_until.passed(clock_) &&
             (count == 1 || ++question.refusals < busy_tries)) {
-            clock_.pause(std::min(busy_pause, question.patience.left(clock_)));
+            clock_.pause(std::min(busy_pause, question.busy_until.left(clock_)));
             return true;
         }
         if (count > 1 && (busy || answer.errstat == SNMP_ERR_TOOBIG)) {

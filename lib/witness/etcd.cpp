@@ -81,18 +81,18 @@ private:
     /// tells more than the silence of another.
     Result<std::string> ask(const std::string& path, const std::string& body,
                             const Deadline& deadline) {
-        Error trouble{ErrorKind::unreachable, ""};
+        Error error{ErrorKind::unreachable, ""};
         for (std::size_t tried = 0; tried < members_.size(); ++tried) {
             auto answer = members_[now_]->send({"POST", path, body}, deadline);
             if (answer) {
                 return answer;
             }
-            if (trouble.message.empty() || answer.error().kind != ErrorKind::unreachable) {
-                trouble = answer.error();
+            if (error.message.empty() || answer.error().kind != ErrorKind::unreachable) {
+                error = answer.error();
             }
             now_ = (now_ + 1) % members_.size();
         }
-        return fail(std::move(trouble));
+        return fail(std::move(error));
     }
 
     std::vector<std::unique_ptr<http::Client>> members_;

@@ -23,7 +23,7 @@ struct Standing {
 /// How long a host leaves it to others before it takes the lead of its site.
 struct Waits {
     /// Others who may have more right to it, but may be dead.
-    Milliseconds rivals{3'000};
+    Milliseconds contenders{3'000};
     /// After a start, everybody who may start as well.
     Milliseconds start{60'000};
 };

@@ -16,7 +16,7 @@ inline constexpr const char* warning_folder = "/run/twinsite/devices";
 /// A note that is not renewed is no longer true: its writer's monitor has ended.
 inline constexpr Milliseconds warning_lasts{300'000};
 
-/// Leave (or renew) WORRY on the device "MAJOR:MINOR"; "" takes the note away.
+/// Leave (or renew) WARNING on the device "MAJOR:MINOR"; "" takes the note away.
 Status note_warning(const std::filesystem::path& folder, const std::string& number,
                     std::string_view warning);
 

@@ -32,9 +32,9 @@ struct DiskReport {
     std::int64_t size_mib = 0;
     /// What stands on it, in libblkid's words: "ext4", "LVM2_member", "dos", "drbd".
     std::vector<std::string> holds{};
-    bool blank = false;    ///< samples from all over it are zero
-    bool missing = false;  ///< there is no such device
-    std::string trouble{}; ///< not "": nothing else is known of it
+    bool blank = false;   ///< samples from all over it are zero
+    bool missing = false; ///< there is no such device
+    std::string error{};  ///< not "": nothing else is known of it
     bool operator==(const DiskReport&) const = default;
 };
 
@@ -58,13 +58,13 @@ struct MirrorReport {
     std::string name;
     Copy copy = Copy::unknown;
     Promoted promoted = Promoted::no;
-    std::string trouble{}; ///< of an unknown one
+    std::string error{}; ///< of an unknown one
     bool operator==(const MirrorReport&) const = default;
 };
 
 struct ReachReport {
     std::string address;
-    std::string trouble{}; ///< "": packets as large as the network card's go there and back
+    std::string error{}; ///< "": packets as large as the network card's go there and back
     bool operator==(const ReachReport&) const = default;
 };
 

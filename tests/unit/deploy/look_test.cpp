@@ -63,18 +63,18 @@ TEST_F(Look, sees_a_volume_that_joined_and_is_not_promoted) {
 }
 
 TEST_F(Look, finds_out_whether_large_packets_come_back) {
-    EXPECT_EQ(look_for("192.0.2.7", runner, clock).trouble, "no network card leads there");
+    EXPECT_EQ(look_for("192.0.2.7", runner, clock).error, "no network card leads there");
     runner.answers["ip"] = {
         .exit_code = 0, .out = "192.0.2.7 dev lo src 127.0.0.1 uid 0\n", .err = {}};
-    EXPECT_THAT(look_for("192.0.2.7", runner, clock).trouble, HasSubstr("ping is missing"));
+    EXPECT_THAT(look_for("192.0.2.7", runner, clock).error, HasSubstr("ping is missing"));
     runner.answers["ping"] = {.exit_code = 1, .out = {}, .err = {}};
-    EXPECT_EQ(look_for("192.0.2.7", runner, clock).trouble, "does not answer over lo");
+    EXPECT_EQ(look_for("192.0.2.7", runner, clock).error, "does not answer over lo");
     runner.answers["ping -n -q -c 2 -i 0.2 -W 1 -M do -s 56 192.0.2.7"] = {
         .exit_code = 0, .out = {}, .err = {}};
-    EXPECT_THAT(look_for("192.0.2.7", runner, clock).trouble,
+    EXPECT_THAT(look_for("192.0.2.7", runner, clock).error,
                 HasSubstr("bytes, the MTU of lo, do not come back"));
     runner.answers["ping"] = {.exit_code = 0, .out = {}, .err = {}};
-    EXPECT_EQ(look_for("192.0.2.7", runner, clock).trouble, "");
+    EXPECT_EQ(look_for("192.0.2.7", runner, clock).error, "");
 }
 
 TEST_F(Look, reads_versions_as_the_programs_print_them) {
@@ -98,9 +98,9 @@ TEST_F(Look, reads_versions_as_the_programs_print_them) {
 }
 
 TEST_F(Look, says_why_nothing_is_known_of_a_disk) {
-    EXPECT_THAT(look_at_disk("/dev/no-such-disk", runner, clock).trouble,
+    EXPECT_THAT(look_at_disk("/dev/no-such-disk", runner, clock).error,
                 HasSubstr("/dev/no-such-disk: No such file"));
-    EXPECT_THAT(look_at_disk("/dev/null", runner, clock).trouble, HasSubstr("no block device"));
+    EXPECT_THAT(look_at_disk("/dev/null", runner, clock).error, HasSubstr("no block device"));
 }
 
 } // namespace

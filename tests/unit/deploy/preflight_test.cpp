@@ -46,13 +46,9 @@ TEST_F(Preflight, names_what_is_wrong_and_the_way_on) {
              {[](Reports& all) { all["rz1-b"].versions.erase("libvirt"); }, "install libvirt"},
              {[](Reports& all) { all["rz1-b"].time_ms += 90'000; }, "90 s ahead of this host's"},
              {[](Reports& all) { all["rz1-b"].memory_mib = 320; }, "the topology says 640"},
-             {[](Reports& all) {
-                  all["rz1-b"].reach.front().trouble = "does not answer over eth1";
-              },
+             {[](Reports& all) { all["rz1-b"].reach.front().error = "does not answer over eth1"; },
               "10.77.1.11: does not answer over eth1"},
-             {[](Reports& all) {
-                  disk_of(all, "rz1-a", "/dev/ubda").trouble = "/dev/ubda: No such";
-              },
+             {[](Reports& all) { disk_of(all, "rz1-a", "/dev/ubda").error = "/dev/ubda: No such"; },
               "/dev/ubda: No such"},
              {[](Reports& all) { disk_of(all, "rz1-a", "/dev/ubda").size_mib = 60; },
               "60 MiB, and the topology says 64"},
