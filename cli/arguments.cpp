@@ -86,15 +86,19 @@ void describe_explain(CLI::App& app, Arguments& all) {
         [&all] { all.action = [&all] { return run_explain(all.options, all.explain); }; });
 }
 
+void add_use_disk(CLI::App* command, Arguments& all) {
+    command
+        ->add_option("--use-disk", all.deploy.use_disks,
+                     "NODE:DEVICE of a disk that may lose what it holds; may be repeated")
+        ->allow_extra_args(false);
+}
+
 void describe_deploy(CLI::App& app, Arguments& all) {
     auto* deploy = app.add_subcommand(
         "deploy", "Make a running cluster of machines that have the packages, over ssh");
     deploy->add_flag("--yes", all.deploy.yes, only_shown);
     deploy->add_flag("--dry-run", all.deploy.dry_run, "Show the commands only")->excludes("--yes");
-    deploy
-        ->add_option("--use-disk", all.deploy.use_disks,
-                     "NODE:DEVICE of a disk that may lose what it holds; may be repeated")
-        ->allow_extra_args(false);
+    add_use_disk(deploy, all);
     deploy->add_flag("--test-fencing", all.deploy.test_fencing,
                      "At the end switch every other node off and on by its outlets, one after the "
                      "other, drained");
@@ -336,8 +340,27 @@ void describe_names(CLI::App& app, Arguments& all) {
 }
 
 void describe_nodes(CLI::App& app, Arguments& all) {
-    auto* node = app.add_subcommand("node", "Remove nodes; \"deploy\" adds new ones");
+    auto* node = app.add_subcommand("node", "Add, replace or remove nodes");
     node->require_subcommand(1);
+    auto* add = node->add_subcommand("add", "Add machines that have the packages to the cluster");
+    add->add_option("NODE", all.add_nodes.nodes,
+                    "NAME like=NODE addr=ADDRESS... outlet=PDU:OUTLET... [bmc=ADDRESS] "
+                    "[memory_mib=N] [cpus=N], for each")
+        ->required();
+    add->add_flag("--yes", all.add_nodes.yes, only_shown);
+    add->callback(
+        [&all] { all.action = [&all] { return run_node_add(all.options, all.add_nodes); }; });
+
+    auto* replace = node->add_subcommand("replace", "Put a new machine in the place of a node");
+    replace->add_option("NAME", all.replaced_node, "The node's name")->required();
+    add_use_disk(replace, all);
+    replace->add_flag("--yes", all.deploy.yes, only_shown);
+    replace->callback([&all] {
+        all.action = [&all] {
+            return run_node_replace(all.options, all.replaced_node, all.deploy);
+        };
+    });
+
     auto* remove =
         node->add_subcommand("remove", "Empty nodes, and remove them from the cluster for good");
     remove->add_option("NAME", all.remove_nodes.names, "Their names")->required();

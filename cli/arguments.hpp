@@ -25,6 +25,8 @@ struct Arguments {
     AddVolumeOptions add_volume;
     RemoveOptions remove_volume;
     RemoveOptions remove_vm;
+    AddNodesOptions add_nodes;
+    std::string replaced_node;
     RemoveNodesOptions remove_nodes;
     MaintainOptions maintain;
     WhatIfOptions whatif;

@@ -17,8 +17,9 @@ enum class Exit { fine = 0, findings = 1, usage = 2, cluster = 3 };
 struct Options {
     std::string topology = "/etc/twinsite/topology.json";
     bool json = false;
-    bool one_line = false; ///< each JSON document in a line of its own
-    bool colour = false;   ///< text goes to a terminal that shows it
+    bool one_line = false;      ///< each JSON document in a line of its own
+    bool colour = false;        ///< text goes to a terminal that shows it
+    std::string command_line{}; ///< tells a command that is run again from another one
 };
 
 /// The topology, or the exit code after its problems were printed.

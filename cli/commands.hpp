@@ -96,6 +96,13 @@ Exit run_lun_remove(const Options& options, const RemoveOptions& remove);
 Exit run_volume_remove(const Options& options, const RemoveOptions& remove);
 Exit run_vm_remove(const Options& options, const RemoveOptions& remove);
 
+struct AddNodesOptions {
+    std::vector<std::string> nodes; ///< as site::new_nodes() takes them
+    bool yes = false;
+};
+Exit run_node_add(const Options& options, const AddNodesOptions& add);
+Exit run_node_replace(const Options& options, const std::string& name, const DeployOptions& how);
+
 struct RemoveNodesOptions {
     std::vector<std::string> names; ///< together: under keep-home, hosts leave in pairs
     std::vector<std::string> again;

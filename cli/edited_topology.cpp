@@ -1,5 +1,7 @@
 #include "cli/edited_topology.hpp"
 
+#include "cli/commands.hpp"
+
 #include <twinsite/base/file.hpp>
 #include <twinsite/config/edit.hpp>
 #include <twinsite/config/topology_file.hpp>
@@ -9,6 +11,7 @@
 
 #include <algorithm>
 #include <array>
+#include <filesystem>
 
 namespace twinsite::cli {
 
@@ -25,7 +28,29 @@ std::vector<site::Finding> errors_in(const site::Topology& topology) {
     return findings;
 }
 
+std::string journal_file(const Options& options) {
+    return options.topology + ".unfinished";
+}
+
+/// Written before the topology, so it counts only once that has TEXT.
+std::string journal_entry(const Options& options, const std::string& text) {
+    return fmt::format("twinsite {}\n{}", options.command_line, text);
+}
+
 } // namespace
+
+bool is_unfinished(const Options& options) {
+    const auto entry = read_file(journal_file(options), 2 * largest_file);
+    const auto text = entry ? read_file(options.topology, largest_file) : entry;
+    return text && *entry == journal_entry(options, *text);
+}
+
+void mark_finished(const Options& options) {
+    if (is_unfinished(options)) {
+        std::error_code harmless; // the same command would find nothing left to do
+        std::filesystem::remove(journal_file(options), harmless);
+    }
+}
 
 Edit setting(std::string_view section, const std::string& name, const std::string& json) {
     return [=](const std::string& text) {
@@ -58,6 +83,7 @@ Result<EditedTopology> edit_topology(const std::string& file, const Edit& edit) 
 Result<Options> put_topology(const Options& options, const std::string& text, bool for_good) {
     Options next = options;
     if (for_good) {
+        TRY(replace_file(journal_file(options), journal_entry(options, text), 0600));
         TRY(rewrite_file(options.topology, text));
     } else {
         next.topology = preview;
@@ -69,6 +95,12 @@ Result<Options> put_topology(const Options& options, const std::string& text, bo
 Result<Options> change_topology(const Options& options, const Edit& edit, bool for_good) {
     const EditedTopology edited = TRY(edit_topology(options.topology, edit));
     return put_topology(options, edited.text, for_good);
+}
+
+Exit add_and_deploy(const Options& options, const Edit& edit, bool yes) {
+    const auto next = change_topology(options, edit, yes);
+    return next ? run_deploy(*next, {.use_disks = {}, .yes = yes})
+                : report(options, next.error(), Exit::findings);
 }
 
 } // namespace twinsite::cli

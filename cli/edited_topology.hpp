@@ -32,4 +32,12 @@ Result<Options> put_topology(const Options& options, const std::string& text, bo
 /// Both in one: for commands that need not look at the result in between.
 Result<Options> change_topology(const Options& options, const Edit& edit, bool for_good);
 
+/// EDIT, and then a deployment of what is new; without YES both are only shown.
+Exit add_and_deploy(const Options& options, const Edit& edit, bool yes);
+
+/// This very command has changed the file, and then failed or was killed. It goes on from there,
+/// instead of finding that what it adds exists, or that what it removes does not.
+bool is_unfinished(const Options& options);
+void mark_finished(const Options& options);
+
 } // namespace twinsite::cli

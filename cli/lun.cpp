@@ -36,6 +36,9 @@ std::vector<Step> leftovers(const site::Topology& before, const site::Lun& lun, 
 } // namespace
 
 Exit run_lun_add(const Options& options, const AddLunOptions& add) {
+    if (is_unfinished(options)) {
+        return run_deploy(options, {.use_disks = {}, .yes = true});
+    }
     const auto loaded = load(options);
     if (!loaded.topology) {
         return loaded.exit;
@@ -44,15 +47,13 @@ Exit run_lun_add(const Options& options, const AddLunOptions& add) {
     if (!lun) {
         return report(options, lun.error(), Exit::usage);
     }
-    const auto next =
-        change_topology(options, setting("luns", lun->name, config::to_text(*lun)), add.yes);
-    if (!next) {
-        return report(options, next.error(), Exit::findings);
-    }
-    return run_deploy(*next, {.use_disks = {}, .yes = add.yes});
+    return add_and_deploy(options, setting("luns", lun->name, config::to_text(*lun)), add.yes);
 }
 
 Exit run_lun_remove(const Options& options, const RemoveOptions& remove) {
+    if (is_unfinished(options)) {
+        return run_sync(options, true);
+    }
     const auto loaded = load(options);
     if (!loaded.topology) {
         return loaded.exit;

@@ -1,7 +1,10 @@
 // twinsite: generates, checks and shows the configuration of a two-site cluster.
 #include "cli/arguments.hpp"
 #include "cli/commands.hpp"
+#include "cli/edited_topology.hpp"
 #include "cli/misuse.hpp"
+
+#include <twinsite/base/text.hpp>
 
 #include <fmt/format.h>
 
@@ -19,14 +22,15 @@ namespace twinsite::cli {
 namespace {
 
 int run(int argc, char** argv) {
+    const std::vector<std::string> words(argv + 1, argv + std::max(argc, 1));
     Arguments arguments;
+    arguments.options.command_line = join(words, " ");
     CLI::App app{"Site affinity for a two-site Pacemaker cluster"};
     describe(app, arguments);
     try {
         app.parse(argc, argv);
         arguments.settle();
     } catch (const CLI::ParseError& problem) {
-        const std::vector<std::string> words(argv + 1, argv + std::max(argc, 1));
         const bool asked_for_help = problem.get_exit_code() == 0;
         if (const std::string wrong = asked_for_help ? "" : explain_misuse(app, words);
             !wrong.empty()) {
@@ -35,7 +39,11 @@ int run(int argc, char** argv) {
         }
         return app.exit(problem) == 0 ? 0 : static_cast<int>(Exit::usage);
     }
-    return static_cast<int>(arguments.action());
+    const Exit exit = arguments.action();
+    if (exit == Exit::fine) {
+        mark_finished(arguments.options);
+    }
+    return static_cast<int>(exit);
 }
 
 /// A configuration that a full disk cut short must not look like a whole one.

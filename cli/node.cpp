@@ -1,5 +1,6 @@
-// A node leaves for good. One that comes is written into the topology, and `deploy` does the rest.
+// Nodes come, get a new machine, and leave for good.
 #include "cli/commands.hpp"
+#include "cli/edited_topology.hpp"
 #include "cli/live.hpp"
 #include "cli/local_node.hpp"
 #include "cli/machines.hpp"
@@ -7,6 +8,8 @@
 
 #include <twinsite/base/text.hpp>
 #include <twinsite/config/edit.hpp>
+#include <twinsite/config/topology_file.hpp>
+#include <twinsite/site/site_map.hpp>
 
 #include <fmt/format.h>
 
@@ -28,13 +31,18 @@ Step step(const std::string& node, std::string what, std::vector<std::string> ar
             .program = {.argv = std::move(argv), .input = {}, .timeout = Milliseconds(120000)}};
 }
 
-Status may_leave(const site::Topology& topology, const std::string& name) {
+Status is_other_node(const site::Topology& topology, const std::string& name) {
     if (topology.node(name) == nullptr) {
         return fail(ErrorKind::invalid_config, fmt::format("there is no node {}", name));
     }
     if (name == own_name()) {
         return fail(ErrorKind::conflict, "run this on a node that stays");
     }
+    return {};
+}
+
+Status may_leave(const site::Topology& topology, const std::string& name) {
+    TRY(is_other_node(topology, name));
     for (const site::Lun& lun : topology.luns) {
         if (lun.has_replica_on(name)) {
             return fail(ErrorKind::conflict,
@@ -98,7 +106,70 @@ Status take_out(Machines& machines, const std::string& node, bool online) {
     return forget(machines, node);
 }
 
+/// DONE: how it went with Corosync's new list.
+Exit forget_for_good(const Options& options, Machines& machines, const RemoveNodesOptions& remove,
+                     Exit done) {
+    for (const std::string& name : remove.names) {
+        // Until now Corosync's list brought it back, as a lost one.
+        if (const auto gone = forget(machines, name); done == Exit::fine && !gone) {
+            return report(options, gone.error(), Exit::findings);
+        }
+    }
+    return done;
+}
+
+/// The old machine's disks must not be the only ones with the newest data.
+Status may_be_replaced(const site::Topology& topology, const site::ClusterState& state,
+                       const std::string& name) {
+    for (const site::LunEntry& entry : site::map_sites(topology, state).luns) {
+        if (entry.lun->has_replica_on(name) && entry.promoted_on.empty()) {
+            return fail(ErrorKind::conflict,
+                        fmt::format("{0} is promoted nowhere, so the old disks of {1} may have its "
+                                    "newest data: keep them, and see \"twinsite status\"",
+                                    entry.lun->name, name));
+        }
+    }
+    return {};
+}
+
 } // namespace
+
+Exit run_node_add(const Options& options, const AddNodesOptions& add) {
+    if (is_unfinished(options)) {
+        return run_deploy(options, {.use_disks = {}, .yes = true});
+    }
+    const auto loaded = load(options);
+    if (!loaded.topology) {
+        return loaded.exit;
+    }
+    const auto nodes = site::new_nodes(*loaded.topology, add.nodes);
+    if (!nodes) {
+        return report(options, nodes.error(), Exit::usage);
+    }
+    const Edit with_nodes = [&](std::string text) -> Result<std::string> {
+        for (const site::Node& node : *nodes) {
+            text = TRY(setting("nodes", node.name, config::to_text(node))(text));
+        }
+        return text;
+    };
+    return add_and_deploy(options, with_nodes, add.yes);
+}
+
+Exit run_node_replace(const Options& options, const std::string& name, const DeployOptions& how) {
+    const auto loaded = load(options);
+    if (!loaded.topology) {
+        return loaded.exit;
+    }
+    if (const auto other = is_other_node(*loaded.topology, name); !other) {
+        return report(options, other.error(), Exit::findings);
+    }
+    const auto live = look_at_cluster();
+    if (!live) {
+        return report(options, live.error(), Exit::cluster);
+    }
+    const auto may = may_be_replaced(*loaded.topology, live->state, name);
+    return may ? run_deploy(options, how) : report(options, may.error(), Exit::findings);
+}
 
 Exit run_node_remove(const Options& options, const RemoveNodesOptions& remove) {
     const auto loaded = load(options);
@@ -106,6 +177,10 @@ Exit run_node_remove(const Options& options, const RemoveNodesOptions& remove) {
         return loaded.exit;
     }
     const site::Topology& topology = *loaded.topology;
+    Machines machines(options, topology);
+    if (is_unfinished(options)) {
+        return forget_for_good(options, machines, remove, run_sync(options, true));
+    }
     if (const auto may = may_leave(topology, remove); !may) {
         return report(options, may.error(), Exit::findings);
     }
@@ -120,7 +195,6 @@ Exit run_node_remove(const Options& options, const RemoveNodesOptions& remove) {
     if (!live) {
         return report(options, live.error(), Exit::cluster);
     }
-    Machines machines(options, topology);
     for (const std::string& name : remove.names) {
         const site::NodeState* state = live->state.node(name);
         if (state == nullptr) {
@@ -139,14 +213,7 @@ Exit run_node_remove(const Options& options, const RemoveNodesOptions& remove) {
     if (!remove.yes) {
         return Exit::fine;
     }
-    const Exit done = take_away(options, topology, removal, true);
-    for (const std::string& name : remove.names) {
-        // Until now Corosync's list brought it back, as a lost one.
-        if (const auto gone = forget(machines, name); done == Exit::fine && !gone) {
-            return report(options, gone.error(), Exit::findings);
-        }
-    }
-    return done;
+    return forget_for_good(options, machines, remove, take_away(options, topology, removal, true));
 }
 
 } // namespace twinsite::cli

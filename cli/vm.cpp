@@ -103,6 +103,9 @@ Status put_xml(site::Vm& vm, const std::string& xml, bool for_good) {
 } // namespace
 
 Exit run_vm_add(const Options& options, const AddVmOptions& add) {
+    if (is_unfinished(options)) {
+        return run_deploy(options, {.use_disks = {}, .yes = true});
+    }
     const auto loaded = load(options);
     if (!loaded.topology) {
         return loaded.exit;
@@ -129,6 +132,9 @@ Exit run_vm_add(const Options& options, const AddVmOptions& add) {
 }
 
 Exit run_vm_remove(const Options& options, const RemoveOptions& remove) {
+    if (is_unfinished(options)) {
+        return run_sync(options, true);
+    }
     if (remove.again != remove.name) {
         return report(options,
                       {ErrorKind::invalid_config,

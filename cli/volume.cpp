@@ -131,15 +131,13 @@ Exit run_volume_add(const Options& options, AddVolumeOptions add) {
     if (!lun) {
         return report(options, lun.error(), Exit::usage);
     }
-    const auto next =
-        change_topology(options, adding(*loaded.topology, *lun, add.wish.name), add.yes);
-    if (!next) {
-        return report(options, next.error(), Exit::findings);
-    }
-    return run_deploy(*next, {.use_disks = {}, .yes = add.yes});
+    return add_and_deploy(options, adding(*loaded.topology, *lun, add.wish.name), add.yes);
 }
 
 Exit run_volume_remove(const Options& options, const RemoveOptions& remove) {
+    if (is_unfinished(options)) {
+        return run_sync(options, true);
+    }
     const auto loaded = load(options);
     if (!loaded.topology) {
         return loaded.exit;

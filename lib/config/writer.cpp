@@ -138,6 +138,10 @@ std::string to_text(const site::Volume& volume) {
     return text_of(volume);
 }
 
+std::string to_text(const site::Node& node) {
+    return text_of(node);
+}
+
 std::string to_text(const site::Vm& vm) {
     return text_of(vm);
 }

@@ -156,17 +156,6 @@ void check_network(const Node& node, const NodeReport& report, std::vector<Check
     }
 }
 
-std::vector<std::string> addresses_of(const Node& node) {
-    std::vector<std::string> addresses = node.cluster_addresses;
-    for (const std::string& more : {node.storage_address, node.migration_address}) {
-        if (!more.empty() &&
-            std::find(addresses.begin(), addresses.end(), more) == addresses.end()) {
-            addresses.push_back(more);
-        }
-    }
-    return addresses;
-}
-
 } // namespace
 
 Questions questions_for(const Topology& topology, const Node& node) {
@@ -181,7 +170,7 @@ Questions questions_for(const Topology& topology, const Node& node) {
     }
     for (const Node& other : topology.nodes) {
         if (other.name != node.name) {
-            const auto addresses = addresses_of(other);
+            const auto addresses = other.addresses();
             questions.addresses.insert(questions.addresses.end(), addresses.begin(),
                                        addresses.end());
         }

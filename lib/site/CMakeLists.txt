@@ -2,7 +2,7 @@ twinsite_library(
   site
   SOURCES
     change/addition.cpp change/difference.cpp change/domain_like.cpp change/drain.cpp change/go_live.cpp change/interruption.cpp change/maintenance.cpp
-    change/merge.cpp change/move.cpp change/ownership.cpp change/removal.cpp change/resolve.cpp change/conflicts.cpp
+    change/merge.cpp change/move.cpp change/new_nodes.cpp change/ownership.cpp change/removal.cpp change/resolve.cpp change/conflicts.cpp
     check/bans.cpp check/capacity.cpp check/configuration.cpp check/constraints.cpp
     check/corosync.cpp check/domain.cpp check/identities.cpp check/placement.cpp check/power.cpp
     check/quorum.cpp check/sbd.cpp check/state.cpp check/votes.cpp check/waiting.cpp

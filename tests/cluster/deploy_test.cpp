@@ -135,6 +135,11 @@ EventResult every_day(Stage& stage) {
     script.run(first, "! corosync-cmapctl totem.token | grep 9999 && "
                       "! drbdsetup show red | grep -E 'c-max-rate.*(11M|11264k)' && "
                       "twinsite sync | grep 'have the same files'");
+    // Killed as soon as the file has it.
+    script.run(
+        first,
+        "twinsite lun add green --home rz1 --size-mib 32 --ip 10.77.2.103 --yes >/dev/null 2>&1 & "
+        "until grep -q green /etc/twinsite/topology.json; do sleep 0.1; done; kill -9 $!");
     told("twinsite lun add green --home rz1 --size-mib 32 --ip 10.77.2.103 --yes");
     script.run(first, "sed -e 's/<name>rot/<name>gras/' -e 's/<uuid>..../<uuid>abcd/' "
                       "-e 's/:red/:green/' -e 's/10.77.2.101/10.77.2.103/' -e '/slice/d' -e "

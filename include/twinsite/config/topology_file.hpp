@@ -33,6 +33,7 @@ std::string to_text(const site::Topology& topology);
 std::string to_text(const site::Lun& lun);
 std::string to_text(const site::Volume& volume);
 std::string to_text(const site::Vm& vm);
+std::string to_text(const site::Node& node);
 
 /// share/topology.schema.json, with which editors complete and check.
 std::string topology_schema();

@@ -1,4 +1,4 @@
-// A new LUN or VM from a few words: the rest follows from what is there. Pure.
+// A new LUN, VM or node from a few words: the rest follows from what is there. Pure.
 #pragma once
 
 #include <twinsite/base/result.hpp>
@@ -45,5 +45,12 @@ struct VmWish {
 /// At home where its first LUN is, with the memory and CPUs of DOMAIN, its <domain>. Errors: as
 /// new_lun.
 Result<Vm> new_vm(const Topology& topology, const VmWish& wish, const Xml& domain);
+
+/// ARGUMENTS as pcs takes nodes: each name is followed by like=NODE, addr=ADDRESS for each address
+/// of that one, outlet=PDU:OUTLET for each power supply, bmc=ADDRESS where that one has a BMC, and
+/// optionally memory_mib=N and cpus=N. Site, roles and the rest are that node's. Errors: as
+/// new_lun.
+Result<std::vector<Node>> new_nodes(const Topology& topology,
+                                    const std::vector<std::string>& arguments);
 
 } // namespace twinsite::site

@@ -49,6 +49,8 @@ struct Node {
     std::uint32_t id = 0; ///< corosync's nodeid
 
     [[nodiscard]] std::int64_t usable_mib() const { return memory_mib - reserve_mib; }
+    /// Those of the cluster, of storage and of migrations, each once.
+    [[nodiscard]] std::vector<std::string> addresses() const;
     /// Nothing outside of the node can switch it off.
     [[nodiscard]] bool cannot_be_fenced() const { return power.empty() && !bmc; }
     /// Where the file names OUTLET, one of "power": "/nodes/rz1-a/power/0". The BMC comes first.

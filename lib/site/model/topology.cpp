@@ -17,6 +17,16 @@ auto* find_named(const Items& items, std::string_view name) {
 
 } // namespace
 
+std::vector<std::string> Node::addresses() const {
+    std::vector<std::string> all = cluster_addresses;
+    for (const std::string& more : {storage_address, migration_address}) {
+        if (!more.empty() && std::find(all.begin(), all.end(), more) == all.end()) {
+            all.push_back(more);
+        }
+    }
+    return all;
+}
+
 std::string Node::place_of(const Outlet& outlet) const {
     const auto nth = &outlet - power.data() + (bmc ? 1 : 0);
     return "/nodes/" + name + "/power/" + std::to_string(nth);

@@ -73,6 +73,37 @@ TEST_F(VolumeCommands, the_same_command_again_finishes_an_interrupted_one) {
     }
 }
 
+TEST_F(VolumeCommands, what_has_changed_the_topology_goes_on_when_it_is_run_again) {
+    const std::string said = run(R"(
+        twice() {
+            touch /unreachable; twinsite "$@" --yes >/out 2>&1; rm /unreachable
+            cmp -s /{etc,nodes/rz2-b}/twinsite/topology.json || echo -n "half done, "
+            twinsite "$@" --yes >/out 2>&1
+            cmp /{etc,nodes/rz2-b}/twinsite/topology.json && echo done || cat /out
+        }
+        twice vm remove cyan --confirm cyan
+        ls /etc/twinsite | grep unfinished
+        twice vm add cyan --like blau --memory-mib 16 --lun blue
+        twice lun add green --home rz1 --size-mib 32 --ip 10.77.2.103
+        twinsite lun add green --home rz2 --size-mib 32 --ip 10.77.2.104 --yes; true)");
+    EXPECT_EQ(said, "half done, done\nhalf done, done\nhalf done, done\n"
+                    "twinsite: there is a LUN green already\n");
+}
+
+TEST_F(VolumeCommands, nodes_come_in_pairs_and_none_is_replaced_that_may_have_the_newest_data) {
+    const std::string said = run(R"(
+        one='rz1-c like=rz1-b addr=10.77.1.13 addr=10.77.2.13 outlet=pdu-rz1:4'
+        other='rz2-c like=rz2-b addr=10.77.1.23 addr=10.77.2.23 outlet=pdu-rz2:4'
+        mkdir -p /nodes/rz{1,2}-c/{drbd.d,twinsite,corosync,vg0}
+        twinsite node add $one --yes
+        twinsite node add $one $other
+        twinsite node replace rz2-a --yes
+        ! grep -e -c\" /etc/twinsite/topology.json)");
+    EXPECT_THAT(said, HasSubstr("keep-home"));
+    EXPECT_THAT(said, HasSubstr("rz2-c$ write /etc/corosync/authkey"));
+    EXPECT_THAT(said, HasSubstr("red is promoted nowhere, so the old disks of rz2-a may have"));
+}
+
 TEST_F(VolumeCommands, vms_keep_the_disk_that_gets_a_name) {
     const std::string said =
         run("twinsite volume add blue/data --name-first system --size-mib 100 --yes > /out\n"

@@ -1,5 +1,6 @@
 #include "tests/support/topologies.hpp"
 
+#include <twinsite/base/text.hpp>
 #include <twinsite/site/addition.hpp>
 #include <twinsite/site/check.hpp>
 #include <twinsite/site/check_domain.hpp>
@@ -27,6 +28,51 @@ protected:
         }
     }
 };
+
+TEST_F(Addition, a_node_has_its_own_addresses_outlets_and_id) {
+    Node& model = topology.nodes.at(1);
+    model.cluster_addresses = {"a", "b"};
+    model.storage_address = "b";
+    model.migration_address = "c";
+    const auto nodes = new_nodes(
+        topology, split("x like=rz1-b addr=b addr=c addr=a outlet=p:4 outlet=q:4 cpus=7"));
+    ASSERT_TRUE(nodes) << nodes.error().message;
+    Node expected = model;
+    expected.name = "x";
+    expected.cluster_addresses = {"b", "c"};
+    expected.storage_address = "c";
+    expected.migration_address = "a";
+    expected.power = {{"p", "4"}, {"q", "4"}};
+    expected.cpus = 7;
+    expected.id = 5;
+    EXPECT_EQ(*nodes, std::vector{expected});
+}
+
+TEST_F(Addition, a_node_never_inherits_what_switches_another_one_off) {
+    topology.nodes.at(0).bmc.emplace().address = "192.0.2.1";
+    for (Node& node : topology.nodes) {
+        node.cluster_addresses = {"a"};
+        node.storage_address = node.migration_address = "";
+        node.power = {{"p", "1"}};
+    }
+    const std::vector<std::pair<std::string, std::string>> cases{
+        {"x like=rz1-b addr=b", "outlet=PDU:OUTLET for each power supply"},
+        {"x like=rz1-a addr=b outlet=p:2", "give bmc=ADDRESS"},
+        {"x like=rz1-b addr=b outlet=p:2 bmc=c", "has no BMC"},
+        {"x like=rz1-b addr=b outlet=2", "not of the form PDU:OUTLET"},
+        {"x like=rz1-b outlet=p:2", "one addr=ADDRESS for each of a"},
+        {"x like=rz9", "x: like=NODE"},
+        {"x like=rz1-a like=rz1-b", "like= twice"},
+        {"x adr=b", "addr"},
+        {"like=rz1-b x", "name comes before"},
+        {"rz1-a like=rz1-b", "there is a node rz1-a already"},
+        {"x like=rz1-b addr=b outlet=p:2 x", "there is a node x already"}};
+    for (const auto& [arguments, reason] : cases) {
+        const auto nodes = new_nodes(topology, split(arguments));
+        ASSERT_FALSE(nodes) << arguments;
+        EXPECT_THAT(nodes.error().message, HasSubstr(reason));
+    }
+}
 
 TEST_F(Addition, a_lun_takes_after_those_that_are_there) {
     const auto lun = new_lun(topology, wish);
