@@ -67,6 +67,10 @@ function(twinsite_library name)
     PUBLIC twinsite_options tl::expected ${ARG_LINK}
     PRIVATE fmt::fmt ${ARG_PRIVATE})
   target_precompile_headers(twinsite_${name} REUSE_FROM twinsite_headers)
+  # Which C library brings -pthread, and so cannot use them, differs between distributions.
+  if(ARG_PRIVATE MATCHES PkgConfig::)
+    target_compile_options(twinsite_${name} PRIVATE -Wno-error=invalid-pch)
+  endif()
 endfunction()
 
 # A program carries the C++ runtime: half of what a monitor costs would be to link it at start. As an object, fmt comes

@@ -3,5 +3,4 @@ find_package(PkgConfig REQUIRED)
 pkg_check_modules(SLIRP REQUIRED IMPORTED_TARGET slirp)
 twinsite_library(lab_wires SOURCES frame.cpp gateway.cpp listener.cpp node_station.cpp plan.cpp switch.cpp udp_station.cpp wiring.cpp
                  LINK twinsite_base PRIVATE PkgConfig::SLIRP nlohmann_json::nlohmann_json)
-set_target_properties(twinsite_lab_wires PROPERTIES DISABLE_PRECOMPILE_HEADERS ON) # libslirp brings -pthread
 twinsite_program(lab-switch OUTPUT lab-switch ${lab_programs} SOURCES main.cpp LINK twinsite_lab_wires twinsite_log)
