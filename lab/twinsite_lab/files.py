@@ -84,6 +84,7 @@ def guest_xml(layout, name):
     values = {
         "NAME": name, "UUID": uuid.uuid5(NAMES, name), "MEMORY": vm["memory_mib"], **guest_disk(lun, layout.volumes[disk]),
         "OFFSET": GUEST_OFFSET * (guests_on(layout, disk).index(name) + 1), "SIZE": GUEST_OFFSET,
+        "ODD_KIB": vm["memory_mib"] * 1024 + 8,
     }  # fmt: skip
     text = (SOURCE / "config" / "guest.xml.in").read_text()
     for key, value in values.items():
