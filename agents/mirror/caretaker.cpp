@@ -178,48 +178,6 @@ void LocalCaretaker::remember(const std::function<void(Memory&)>& change,
     }
 }
 
-/// Both sides are whole: whatever trouble there was is over.
-void LocalCaretaker::clean_up(const Memory& memory, const Deadline& deadline) {
-    const auto soon = deadline.within(clock_, timeout);
-    if (!memory.banned_node.empty()) {
-        const auto lifted =
-            lift_ban_when_whole(resource_, memory.banned_node, mirror_, runner_, clock_, soon);
-        if (!lifted) {
-            log::warning("{} is whole, but {} is still kept from promotion: {}", resource_,
-                         memory.banned_node, lifted.error().message);
-            return;
-        }
-        log::notice("{} is whole: {} may be promoted again", resource_, memory.banned_node);
-    }
-    if (memory.split_brain) {
-        if (const auto gone = NodeAttribute(split_attribute(resource_), runner_).remove(soon);
-            !gone) {
-            log::warning("{}", gone.error().message);
-            return; // with the record the next monitor tries again
-        }
-        log::notice("{} is whole: the split brain of {} is over", resource_,
-                    local_time(memory.split_brain->detected));
-    }
-    if (memory.loss_accepted) {
-        // It was meant for that one loss.
-        const auto gone = NodeAttribute(accept_loss_attribute(resource_), runner_).remove(soon);
-        if (!gone) {
-            log::warning("{}", gone.error().message);
-            return;
-        }
-        log::notice("{} is whole: a loss of writes is no longer accepted", resource_);
-    }
-    remember(
-        [](Memory& changed) {
-            changed.banned_node.clear();
-            changed.split_brain.reset();
-            changed.loss_accepted = false;
-            changed.incomplete = false;
-            changed.peer_is_ahead = false;
-        },
-        deadline);
-}
-
 std::vector<std::string> LocalCaretaker::look_after(const Observation& seen, const Assessment& now,
                                                     const Deadline& deadline) {
     const Options options = noted_options();
@@ -235,6 +193,13 @@ std::vector<std::string> LocalCaretaker::look_after(const Observation& seen, con
     const Memory memory = loaded ? *loaded : Memory{.incomplete = true};
     if (memory.verified != 0) {
         facts_.show("verified", std::to_string(memory.verified), now_(), deadline);
+    }
+    if (is_drbd_9(seen)) {
+        facts_.show("drbd", "9", now_(), deadline);
+    }
+    if (has_several_peers(seen)) {
+        lift_bans(memory, seen, deadline);
+        forget_doubts(memory, seen, deadline);
     }
     if (in_touch(seen)) {
         split_watch_.withdraw(deadline);
@@ -389,6 +354,9 @@ std::string LocalCaretaker::held_back(const Observation& seen, const Deadline& d
 
 std::string LocalCaretaker::missing_since_contact(const Observation& seen) const {
     const auto record = read_record(folders_.run, resource_);
+    if (has_several_peers(seen)) {
+        return missing_writes(record.value_or(PeerRecord{}), seen, clock_.now());
+    }
     if (record && record->contact) {
         return missing_writes(*record->contact,
                               record->members.share(0, record->contact->seen, clock_.now()));
@@ -399,9 +367,25 @@ std::string LocalCaretaker::missing_since_contact(const Observation& seen) const
                                : "";
 }
 
+Status LocalCaretaker::prepare_promotion(const Observation& seen, bool forced,
+                                         const Deadline& deadline) {
+    if (!has_several_peers(seen)) {
+        return {};
+    }
+    // The promoted side inherits the bans of the one before it.
+    remember(
+        [&](Memory& memory) {
+            for (const Peer& peer : seen.peers) {
+                memory.bans_to_lift.insert(peer.name);
+            }
+        },
+        deadline);
+    return forced ? Status() : fence_outdated_peers(seen, resource_, folders_, runner_, deadline);
+}
+
 void LocalCaretaker::withdraw(const Deadline& deadline) {
     split_watch_.withdraw(deadline);
-    for (const char* fact : {"behind", "pool", "verified"}) {
+    for (const char* fact : {"behind", "drbd", "pool", "verified"}) {
         facts_.withdraw(fact, deadline);
     }
 }

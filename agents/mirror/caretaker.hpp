@@ -43,6 +43,12 @@ public:
     virtual std::string held_back(const Observation& seen, const Deadline& deadline) = 0;
     /// What holds it back may pass at any moment without anybody's doing.
     [[nodiscard]] virtual bool is_held_by_witness() const { return false; }
+    /// What a copy with several peers has to see to before the kernel is told to promote it.
+    /// FORCED: by an operator's word.
+    virtual Status prepare_promotion(const Observation& /*seen*/, bool /*forced*/,
+                                     const Deadline& /*deadline*/) {
+        return {};
+    }
     /// The mirror is stopped: what the cluster was told of it no longer holds.
     virtual void withdraw(const Deadline& deadline) = 0;
     virtual void note_role(Role role, const Deadline& deadline) = 0;
@@ -110,6 +116,8 @@ public:
     bool must_be_told_anew(const std::string& reason) override;
     std::string held_back(const Observation& seen, const Deadline& deadline) override;
     [[nodiscard]] bool is_held_by_witness() const override { return arbitration_.in_charge(); }
+    Status prepare_promotion(const Observation& seen, bool forced,
+                             const Deadline& deadline) override;
     void withdraw(const Deadline& deadline) override;
     void note_role(Role role, const Deadline& deadline) override;
     bool loss_is_accepted(const Deadline& deadline) override;
@@ -135,6 +143,8 @@ private:
     std::string unsent_warning(const Memory& memory, const Observation& seen,
                                const Deadline& deadline);
     void clean_up(const Memory& memory, const Deadline& deadline);
+    void lift_bans(const Memory& memory, const Observation& seen, const Deadline& deadline);
+    void forget_doubts(const Memory& memory, const Observation& seen, const Deadline& deadline);
     void remember(const std::function<void(Memory&)>& change, const Deadline& deadline);
 
     std::string resource_;

@@ -4,6 +4,7 @@
 #include <twinsite/base/text.hpp>
 #include <twinsite/log/log.hpp>
 #include <twinsite/mirror/fence.hpp>
+#include <twinsite/mirror/peers.hpp>
 #include <twinsite/mirror/standing_io.hpp>
 
 #include <fmt/format.h>
@@ -20,30 +21,35 @@ std::filesystem::path word_file(const Folders& folders, std::string_view resourc
 
 /// As the kernel does when a peer is lost. drbdadm knows the handler, and passes on what the kernel
 /// of DRBD 9 says of the peer: by hand somebody has to say it.
+process::Command question_about(const Peer& peer, std::string_view resource) {
+    process::Command command{.argv = {"drbdadm", "fence-peer", std::string(resource)},
+                             .input = {},
+                             .environment = {{review_variable, "1"},
+                                             {"DRBD_DONT_WARN_ON_VERSION_MISMATCH", "1"},
+                                             {"LC_ALL", "C"}}};
+    if (peer.node_id >= 0) {
+        command.environment.emplace_back("DRBD_PEER_NODE_ID", std::to_string(peer.node_id));
+    }
+    return command;
+}
+
+bool is_split_off(const Peer& peer) {
+    return peer.connection == Connection::stand_alone;
+}
+
 Status ask_handler(const Observation& seen, std::string_view resource,
                    process::CommandRunner& runner, const Deadline& deadline) {
-    for (const Peer& peer : seen.peers) {
-        if (peer.connection == Connection::connected) {
-            continue;
-        }
-        process::Command command{.argv = {"drbdadm", "fence-peer", std::string(resource)},
-                                 .input = {},
-                                 .environment = {{review_variable, "1"},
-                                                 {"DRBD_DONT_WARN_ON_VERSION_MISMATCH", "1"},
-                                                 {"LC_ALL", "C"}}};
-        if (peer.node_id >= 0) {
-            command.environment.emplace_back("DRBD_PEER_NODE_ID", std::to_string(peer.node_id));
-        }
-        if (const auto asked = runner.run(command, deadline); !asked) {
-            return fail(asked.error());
+    for (const Peer& peer : lost_peers(seen)) {
+        if (waits_for_fencing(seen) || !is_split_off(peer)) {
+            TRY(runner.run(question_about(peer, resource), deadline));
         }
     }
     return {};
 }
 
 bool stands_alone(const Observation& seen) {
-    return std::any_of(seen.peers.begin(), seen.peers.end(),
-                       [](const Peer& peer) { return peer.connection == Connection::stand_alone; });
+    const auto lost = lost_peers(seen);
+    return !lost.empty() && std::all_of(lost.begin(), lost.end(), is_split_off);
 }
 
 } // namespace
@@ -96,6 +102,24 @@ std::string review_fencing(const Observation& seen, std::string_view resource,
     word = read_fence_word(folders, resource);
     const bool released = word && proves(seen, static_cast<FenceAnswer>(word->answer));
     return released && waits_for_fencing(seen) ? "" : standing_io(seen, word ? word->reason : "");
+}
+
+Status fence_outdated_peers(const Observation& seen, std::string_view resource,
+                            const Folders& folders, process::CommandRunner& runner,
+                            const Deadline& deadline) {
+    for (const Peer& peer : lost_peers(seen)) {
+        if (!is_outdated(peer)) {
+            continue;
+        }
+        const auto said = TRY(runner.run(question_about(peer, resource), deadline));
+        if (!proves(seen, static_cast<FenceAnswer>(said.exit_code))) {
+            const auto word = read_fence_word(folders, resource);
+            return fail(ErrorKind::conflict,
+                        fmt::format("{}: {}", peer.name,
+                                    word ? word->reason : "the fence handler gave no answer"));
+        }
+    }
+    return {};
 }
 
 } // namespace twinsite::mirror

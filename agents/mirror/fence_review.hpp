@@ -44,4 +44,11 @@ std::string review_fencing(const Observation& seen, std::string_view resource,
                            const Folders& folders, process::CommandRunner& runner, UnixTime now,
                            const Deadline& deadline);
 
+/// Before a promotion the kernel does not ask about a peer that it remembers as outdated. With
+/// three copies that peer may have been resynced by the third since, and have lost its ban: so the
+/// handler is asked here. Error conflict: it has no proof.
+Status fence_outdated_peers(const Observation& seen, std::string_view resource,
+                            const Folders& folders, process::CommandRunner& runner,
+                            const Deadline& deadline);
+
 } // namespace twinsite::mirror

@@ -7,6 +7,7 @@
 #include <twinsite/block/thin_pool.hpp>
 #include <twinsite/log/log.hpp>
 #include <twinsite/mirror/drbd.hpp>
+#include <twinsite/mirror/peers.hpp>
 #include <twinsite/mirror/send_queue.hpp>
 
 #include <fmt/format.h>
@@ -27,6 +28,13 @@ int minute_of_day(UnixTime at) {
     std::tm broken{};
     ::localtime_r(&time, &broken);
     return broken.tm_hour * 60 + broken.tm_min;
+}
+
+/// A tiebreaker has nothing to compare, and the kernel calls that an error.
+process::Command verify_command(const Observation& seen, std::string_view resource) {
+    std::vector<std::string> words = data_connections(seen, resource);
+    words.insert(words.begin(), {"drbdadm", "verify"});
+    return {std::move(words), {}, {}};
 }
 
 std::uint64_t queued_kib(unsigned port) {
@@ -160,8 +168,8 @@ std::string LocalCaretaker::verify_warning(Memory memory, const Observation& see
                               minute_of_day(time)};
     switch (next_verify_step(plan_.verify, memory, moment)) {
     case VerifyStep::begin:
-        if (const auto begun = runner_.run_ok({{"drbdadm", "verify", resource_}, {}, {}},
-                                              deadline.within(clock_, timeout));
+        if (const auto begun =
+                runner_.run_ok(verify_command(seen, resource_), deadline.within(clock_, timeout));
             !begun) {
             log::warning("{}", begun.error().message);
             break;

@@ -44,6 +44,9 @@ bool LinkHistory::take(std::string_view line, TimePoint now) {
         connections_.erase(std::string(value_of(words, "conn-name:")));
     } else if (words[1] == "connection") {
         take_connection(connection_of(words), words, now);
+    } else if (const auto role = value_of(words, "role:");
+               words[1] == "resource" && !role.empty()) {
+        promoted_ = role_of(role) == Role::primary;
     } else if (words[1] == "peer-device") {
         take_peer_device(connection_of(words), words);
     } else if (const auto disk = value_of(words, "disk:"); words[1] == "device" && !disk.empty()) {
@@ -115,20 +118,57 @@ LinkHistory::State LinkHistory::worst_link() const {
     return worst;
 }
 
+bool LinkHistory::Connection::is_compared() const {
+    return !tiebreaker && !replications.empty() &&
+           std::all_of(replications.begin(), replications.end(), [](const auto& volume) {
+               const std::string_view word = volume.second;
+               return word == "Established" || word == "SyncSource" || word == "PausedSyncS" ||
+                      is_verify(word);
+           });
+}
+
+Disk LinkHistory::Connection::worst_disk() const {
+    Disk worst = disks.empty() ? Disk::unknown : Disk::up_to_date;
+    for (const auto& [volume, disk] : disks) {
+        worst = std::min(worst, disk);
+    }
+    return worst;
+}
+
+void LinkHistory::note_contacts(PeerRecord& record, TimePoint now, UnixTime at) const {
+    const auto copies = std::count_if(connections_.begin(), connections_.end(),
+                                      [](const auto& each) { return !each.second.tiebreaker; });
+    if (copies < 2) {
+        record.contacts.clear(); // also when the mirror stops: others may be promoted meanwhile
+        return;
+    }
+    const bool has_all_writes =
+        promoted_ || std::any_of(connections_.begin(), connections_.end(), [](const auto& each) {
+            return each.second.alike && each.second.role == Role::primary;
+        });
+    for (const auto& [name, peer] : connections_) {
+        if (peer.alike && peer.role != Role::unknown) {
+            record.contacts[name] = {
+                .seen = now, .at = at, .peer = peer.role, .disk = peer.worst_disk()};
+        } else if (has_all_writes && !peer.tiebreaker) {
+            // Only one copy is promoted, and it is not that one. The time stays: the votes that
+            // this side has lost are counted from it.
+            record.contacts[name].peer = Role::secondary;
+        }
+    }
+}
+
 void LinkHistory::compare() {
     const bool whole_here =
         !disks_.empty() && std::all_of(disks_.begin(), disks_.end(),
                                        [](const auto& disk) { return disk.second == "UpToDate"; });
-    const bool compared =
-        std::any_of(connections_.begin(), connections_.end(), [](const auto& each) {
-            const auto& volumes = each.second.replications;
-            return !each.second.tiebreaker && !volumes.empty() &&
-                   std::all_of(volumes.begin(), volumes.end(), [](const auto& volume) {
-                       const std::string_view word = volume.second;
-                       return word == "Established" || word == "SyncSource" ||
-                              word == "PausedSyncS" || is_verify(word);
-                   });
-        });
+    bool compared = false;
+    for (auto& [name, peer] : connections_) {
+        compared = compared || peer.is_compared();
+        const bool has_data = peer.worst_disk() >= Disk::inconsistent || peer.role == Role::primary;
+        peer.alike = peer.link == State::up &&
+                     (peer.alike || (whole_here && peer.is_compared() && has_data));
+    }
     alike_ = link_ == State::up &&
              (alike_ || (whole_here && compared &&
                          (peer_disk() >= Disk::inconsistent || peer_role() == Role::primary)));

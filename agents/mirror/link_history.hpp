@@ -2,6 +2,7 @@
 #pragma once
 
 #include <twinsite/base/deadline.hpp>
+#include <twinsite/mirror/contact.hpp>
 #include <twinsite/mirror/observation.hpp>
 
 #include <deque>
@@ -51,6 +52,9 @@ public:
     /// calls up to date because the peer has no disk was not (in_touch() in decision.hpp).
     [[nodiscard]] bool was_alike() const { return alike_; }
 
+    /// Brings RECORD's contacts with each of several peers up to date. AT is NOW for people.
+    void note_contacts(PeerRecord& record, TimePoint now, UnixTime at) const;
+
 private:
     /// To one peer.
     struct Connection {
@@ -60,6 +64,10 @@ private:
         std::map<std::string, Disk> disks{};
         std::map<std::string, std::string> replications{};
         bool tiebreaker = false; ///< DRBD 9: a peer without a copy, whose link tells nothing
+        bool alike = false;      ///< was_alike(), of this peer alone
+
+        [[nodiscard]] bool is_compared() const;
+        [[nodiscard]] Disk worst_disk() const;
     };
 
     Connection& connection_of(const std::vector<std::string>& words);
@@ -78,6 +86,7 @@ private:
     std::map<std::string, Connection> connections_{}; ///< by name
     std::map<std::string, std::string> disks_{};      ///< this side's, by volume
     bool alike_ = false;
+    bool promoted_ = false; ///< this side
     Copies copies_ = Copies::unknown;
 };
 

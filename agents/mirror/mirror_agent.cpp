@@ -372,7 +372,8 @@ Outcome MirrorAgent::stop() {
 
 /// A refusal may be over in a moment: a peer that has just died counts as connected until its pings
 /// are missed, and as not outdated until the fence handler has asked the cluster.
-Status MirrorAgent::order_promotion(bool of_stale_data) {
+Status MirrorAgent::order_promotion(const Observation& seen, bool of_stale_data) {
+    TRY(adapters_.caretaker.prepare_promotion(seen, of_stale_data, deadline_));
     if (of_stale_data) {
         log::warning("{}: promoted although the peer may have newer data: an operator accepts it",
                      settings_.resource);
@@ -430,7 +431,7 @@ Outcome MirrorAgent::promote() {
                                  fmt::format("{} is not promoted: {}", settings_.resource, held));
             return true;
         }
-        const auto promoted = order_promotion(verdict.promotion == Promotion::force);
+        const auto promoted = order_promotion(*seen, verdict.promotion == Promotion::force);
         // The kernel's refusal is worth more than that the last attempt ran out of time.
         if (!promoted && (promoted.error().kind != ErrorKind::timeout || refusal.empty())) {
             refusal = promoted.error().message;

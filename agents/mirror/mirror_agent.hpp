@@ -64,7 +64,7 @@ private:
 
     /// Tries until it is reached or DEADLINE has passed. conflict names who holds the mirror.
     Status insist(const Change& change, const Deadline& deadline);
-    Status order_promotion(bool of_stale_data);
+    Status order_promotion(const Observation& seen, bool of_stale_data);
     /// While the node boots its volumes appear one by one.
     Status bring_up_when_disk_is_there();
     void wait_until_settled();

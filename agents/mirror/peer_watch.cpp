@@ -28,6 +28,7 @@ void PeerWatch::look(const LinkHistory& link) {
                                   .peer = link.peer_role(),
                                   .disk = link.peer_disk()};
     }
+    link.note_contacts(record_, now, std::time(nullptr));
     look_at_members(now);
     write();
 }

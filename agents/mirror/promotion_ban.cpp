@@ -25,14 +25,8 @@ std::string attribute(std::string_view xml, std::string_view name) {
 
 } // namespace
 
-bool is_whole(const Observation& seen) {
-    const auto good = [](const auto& volume) { return volume.disk == Disk::up_to_date; };
-    return !seen.volumes.empty() && !seen.peers.empty() &&
-           std::all_of(seen.volumes.begin(), seen.volumes.end(), good) &&
-           std::all_of(seen.peers.begin(), seen.peers.end(), [&](const Peer& peer) {
-               return peer.connection == Connection::connected && !peer.volumes.empty() &&
-                      std::all_of(peer.volumes.begin(), peer.volumes.end(), good);
-           });
+std::string ban_key(std::string_view resource, std::string_view node) {
+    return fmt::format("{}-on-{}", resource, node);
 }
 
 std::string ban_id(std::string_view resource) {
@@ -64,6 +58,19 @@ Status place_ban(std::string_view resource, std::string_view clone, const Ban& b
                     ban_id(resource), clone, ban.node, ban.score);
     return runner
         .run_ok({{"cibadmin", "--create", "--scope=constraints", "--xml-pipe"}, std::move(xml), {}},
+                deadline)
+        .map([](const std::string&) {});
+}
+
+Status renew_ban(std::string_view resource, const Ban& ban, process::CommandRunner& runner,
+                 const Deadline& deadline) {
+    if (!plain_name(resource)) {
+        return fail(ErrorKind::invalid_config, "the mirror's name is no plain name");
+    }
+    std::string xml =
+        fmt::format(R"(<rsc_location id="{}" score="{}"/>)", ban_id(resource), ban.score);
+    return runner
+        .run_ok({{"cibadmin", "--modify", "--scope=constraints", "--xml-pipe"}, std::move(xml), {}},
                 deadline)
         .map([](const std::string&) {});
 }
@@ -123,7 +130,7 @@ Result<bool> lift_ban_when_whole(std::string_view resource, const std::string& n
     const bool whole =
         poll_until(clock, deadline.within(clock, Milliseconds(3000)), Milliseconds(100), [&] {
             const auto seen = mirror.observe(deadline);
-            return seen && is_whole(*seen);
+            return seen && vouches_for(*seen, node);
         });
     if (!whole) {
         return fail(ErrorKind::conflict, "the mirror is not whole");

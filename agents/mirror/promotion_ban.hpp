@@ -4,6 +4,7 @@
 #include <twinsite/base/deadline.hpp>
 #include <twinsite/base/result.hpp>
 #include <twinsite/mirror/drbd.hpp>
+#include <twinsite/mirror/peers.hpp>
 #include <twinsite/process/command.hpp>
 
 #include <functional>
@@ -13,10 +14,11 @@
 
 namespace twinsite::mirror {
 
-/// Connected, and both copies of every volume up to date.
-bool is_whole(const Observation& seen);
+/// What stands for RESOURCE in the functions below when the mirror has three copies, and so one ban
+/// for each NODE: RESOURCE-on-NODE. Two copies share one ban, so that they cannot ban each other.
+std::string ban_key(std::string_view resource, std::string_view node);
 
-/// twinsite-mirror-fence-RESOURCE: one per mirror.
+/// twinsite-mirror-fence-RESOURCE.
 std::string ban_id(std::string_view resource);
 
 /// Letters, digits, '_', '-', '.': what may go into XML and argument vectors as it is.
@@ -40,6 +42,10 @@ Ban new_ban(std::string node);
 /// cibadmin's; it refuses without quorum.
 Status place_ban(std::string_view resource, std::string_view clone, const Ban& ban,
                  process::CommandRunner& runner, const Deadline& deadline);
+/// BAN takes the place of the one that is there, without a moment in between. Fails when none is.
+Status renew_ban(std::string_view resource, const Ban& ban, process::CommandRunner& runner,
+                 const Deadline& deadline);
+
 /// Just this one; nothing happens when it is not there.
 Status lift_ban(std::string_view resource, const Ban& ban, process::CommandRunner& runner,
                 const Deadline& deadline);
@@ -50,9 +56,9 @@ Result<std::optional<Ban>> read_ban(std::string_view resource, std::string_view 
                                     process::CommandRunner& runner, const Deadline& deadline,
                                     const std::function<bool()>& in_vain = {});
 
-/// Lifts the ban on NODE once both copies are whole. The ban is read first and the mirror looked at
-/// afterwards: so the ban is that of a loss that is over. False when there is none. Error conflict
-/// when the mirror is not whole before DEADLINE.
+/// Lifts the ban on NODE once this side vouches for it. The ban is read first and the mirror looked
+/// at afterwards: so the ban is that of a loss that is over. False when there is none. Error
+/// conflict when the mirror is not whole before DEADLINE.
 Result<bool> lift_ban_when_whole(std::string_view resource, const std::string& node, Mirror& mirror,
                                  process::CommandRunner& runner, Clock& clock,
                                  const Deadline& deadline);

@@ -7,6 +7,7 @@
 #include <twinsite/log/log.hpp>
 #include <twinsite/mirror/drbd.hpp>
 #include <twinsite/mirror/node_attribute.hpp>
+#include <twinsite/mirror/peers.hpp>
 
 #include <fmt/format.h>
 
@@ -88,15 +89,23 @@ std::string find_ancestor(const Generations& ours, const std::vector<Generations
     return {};
 }
 
+std::string pair_name(std::string_view resource, int one, int other) {
+    return fmt::format("{}.pair-{}-{}", resource, std::min(one, other), std::max(one, other));
+}
+
 SplitWatch::SplitWatch(std::string resource, const Folders& folders, process::CommandRunner& runner,
                        Clock& clock)
     : resource_(std::move(resource))
-    , file_(folders.run / fmt::format("{}.apart", resource_))
+    , folder_(folders.run)
     , runner_(runner)
     , clock_(clock) {}
 
-SplitWatch::Note SplitWatch::read() const {
-    const auto words = split(read_file(file_, largest_note).value_or(""));
+std::filesystem::path SplitWatch::file_of(const std::string& name) const {
+    return folder_ / fmt::format("{}.apart", name);
+}
+
+SplitWatch::Note SplitWatch::read(const std::string& name) const {
+    const auto words = split(read_file(file_of(name), largest_note).value_or(""));
     if (words.size() != 4) {
         return {};
     }
@@ -104,13 +113,13 @@ SplitWatch::Note SplitWatch::read() const {
             parse_integer(words[2], 0, INT64_MAX).value_or(0), words[3]};
 }
 
-void SplitWatch::tell(Note& note, const std::string& generation, UnixTime now,
-                      const Deadline& deadline) {
+void SplitWatch::tell(const std::string& name, Note& note, const std::string& generation,
+                      UnixTime now, const Deadline& deadline) {
     const UnixTime age = now - note.told;
     if (generation == note.generation && age >= 0 && age < tell_interval) {
         return;
     }
-    const auto told = NodeAttribute(generation_attribute(resource_), runner_)
+    const auto told = NodeAttribute(generation_attribute(name), runner_)
                           .set(generation, deadline.within(clock_, timeout));
     if (!told) {
         log::info("{}", told.error().message);
@@ -121,13 +130,34 @@ void SplitWatch::tell(Note& note, const std::string& generation, UnixTime now,
 
 SplitWatch::Finding SplitWatch::look(const Observation& seen, UnixTime now,
                                      const Deadline& deadline) {
+    if (!has_several_peers(seen)) {
+        return look_at_pair(resource_, seen, now, deadline);
+    }
+    Finding all;
+    for (const Peer& peer : seen.peers) {
+        const std::string name = pair_name(resource_, seen.node_id, peer.node_id);
+        if (peer.connection == Connection::connected) {
+            withdraw_pair(name, deadline);
+            continue;
+        }
+        const Finding one = look_at_pair(name, pair_with(seen, peer.name), now, deadline);
+        all.peer_is_ahead = all.peer_is_ahead || one.peer_is_ahead;
+        if (one.split_brain) {
+            all.split_brain = one.split_brain;
+        }
+    }
+    return all;
+}
+
+SplitWatch::Finding SplitWatch::look_at_pair(const std::string& name, const Observation& seen,
+                                             UnixTime now, const Deadline& deadline) {
     const bool has_disk =
         std::any_of(seen.volumes.begin(), seen.volumes.end(),
                     [](const Volume& volume) { return volume.disk > Disk::failed; });
     if (!has_disk || !seen.detour.empty()) { // nothing to ask, or nobody who answers
         return {};
     }
-    Note note = read();
+    Note note = read(name);
     const std::string key = key_of(seen);
     const UnixTime age = now - note.looked;
     if (key == note.key && age >= 0 && age < look_interval) {
@@ -140,14 +170,15 @@ SplitWatch::Finding SplitWatch::look(const Observation& seen, UnixTime now,
         log::info("{}: {}", resource_, ours.error().message);
         return {};
     }
-    tell(note, *generation, now, deadline);
-    const auto shown = shown_generations(resource_, runner_, deadline.within(clock_, timeout));
+    tell(name, note, *generation, now, deadline);
+    const auto shown = shown_generations(name, runner_, deadline.within(clock_, timeout));
     note.key = key;
     note.looked = now;
     std::error_code failed;
-    std::filesystem::create_directories(file_.parent_path(), failed);
-    if (const auto noted = replace_file(
-            file_, fmt::format("{} {} {} {}\n", note.key, note.looked, note.told, note.generation));
+    std::filesystem::create_directories(folder_, failed);
+    if (const auto noted =
+            replace_file(file_of(name), fmt::format("{} {} {} {}\n", note.key, note.looked,
+                                                    note.told, note.generation));
         !noted) {
         log::warning("{}", noted.error().message);
     }
@@ -175,17 +206,31 @@ SplitWatch::Finding SplitWatch::look(const Observation& seen, UnixTime now,
 }
 
 void SplitWatch::withdraw(const Deadline& deadline) {
+    std::vector<std::string> names{resource_};
     std::error_code ignored;
-    if (!std::filesystem::exists(file_, ignored)) {
+    for (const auto& file : std::filesystem::directory_iterator(folder_, ignored)) {
+        const std::string name = file.path().stem();
+        if (file.path().extension() == ".apart" && name.starts_with(resource_ + ".pair-")) {
+            names.push_back(name);
+        }
+    }
+    for (const std::string& name : names) {
+        withdraw_pair(name, deadline);
+    }
+}
+
+void SplitWatch::withdraw_pair(const std::string& name, const Deadline& deadline) {
+    std::error_code ignored;
+    if (!std::filesystem::exists(file_of(name), ignored)) {
         return;
     }
-    const auto gone = NodeAttribute(generation_attribute(resource_), runner_)
-                          .remove(deadline.within(clock_, timeout));
+    const auto gone =
+        NodeAttribute(generation_attribute(name), runner_).remove(deadline.within(clock_, timeout));
     if (!gone) {
         log::info("{}", gone.error().message); // the next monitor tries again
         return;
     }
-    std::filesystem::remove(file_, ignored);
+    std::filesystem::remove(file_of(name), ignored);
 }
 
 } // namespace twinsite::mirror

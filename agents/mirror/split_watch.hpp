@@ -28,6 +28,10 @@ Result<std::vector<Generations>> shown_generations(std::string_view resource,
 /// has no other than ours.
 std::string find_ancestor(const Generations& ours, const std::vector<Generations>& shown);
 
+/// DRBD 9 keeps generations for each peer. With three copies, each pair shows them under a name of
+/// its own, which stands for RESOURCE above: RESOURCE.pair-ID-ID, the lower node id first.
+std::string pair_name(std::string_view resource, int one, int other);
+
 class SplitWatch {
 public:
     /// Seconds between two looks while nothing has changed here.
@@ -43,7 +47,7 @@ public:
         std::optional<SplitBrain> split_brain{};
         bool peer_is_ahead = false; ///< only the peer has
     };
-    /// For a side without a connection.
+    /// For a side that has lost a peer.
     Finding look(const Observation& seen, UnixTime now, const Deadline& deadline);
     /// There is a connection, or the mirror is stopped. Costs nothing when nothing was told.
     void withdraw(const Deadline& deadline);
@@ -56,11 +60,17 @@ private:
         UnixTime told = 0;
         std::string generation;
     };
-    [[nodiscard]] Note read() const;
-    void tell(Note& note, const std::string& generation, UnixTime now, const Deadline& deadline);
+    // NAME is the resource's, or a pair_name().
+    [[nodiscard]] std::filesystem::path file_of(const std::string& name) const;
+    [[nodiscard]] Note read(const std::string& name) const;
+    void tell(const std::string& name, Note& note, const std::string& generation, UnixTime now,
+              const Deadline& deadline);
+    Finding look_at_pair(const std::string& name, const Observation& seen, UnixTime now,
+                         const Deadline& deadline);
+    void withdraw_pair(const std::string& name, const Deadline& deadline);
 
     std::string resource_;
-    std::filesystem::path file_;
+    std::filesystem::path folder_;
     process::CommandRunner& runner_;
     Clock& clock_;
 };

@@ -1,10 +1,12 @@
 #include <twinsite/base/file.hpp>
 #include <twinsite/base/text.hpp>
 #include <twinsite/mirror/contact.hpp>
+#include <twinsite/mirror/peers.hpp>
 #include <twinsite/mirror/state_names.hpp>
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <limits>
 
 namespace twinsite::mirror {
@@ -39,21 +41,64 @@ Result<std::optional<Contact>> contact_of(std::string_view line) {
                                  .disk = peer_disk_of(words[4])});
 }
 
+std::string line_of(const Contact& contact) {
+    const auto seen = std::chrono::duration_cast<Milliseconds>(contact.seen.time_since_epoch());
+    return fmt::format("contact {} {} {} {}", seen.count(), contact.at, to_string(contact.peer),
+                       to_string(contact.disk));
+}
+
+/// Takes the lines "peer NAME contact ..." off the front of TEXT.
+Status take_contacts(std::string_view& text, PeerRecord& record) {
+    constexpr std::string_view key = "peer ";
+    while (text.starts_with(key)) {
+        const auto end = text.find('\n');
+        const auto blank = text.find(' ', key.size());
+        if (end == std::string_view::npos || blank > end) {
+            return fail(damaged());
+        }
+        const auto contact = TRY(contact_of(text.substr(blank + 1, end - blank - 1)));
+        if (contact) {
+            record.contacts.emplace(text.substr(key.size(), blank - key.size()), *contact);
+        }
+        text.remove_prefix(end + 1);
+    }
+    return {};
+}
+
 } // namespace
+
+std::optional<Contact> last_contact(const PeerRecord& record, const Observation& seen,
+                                    std::string_view peer) {
+    if (!has_several_peers(seen)) {
+        return record.contact;
+    }
+    const auto lost = lost_peers(seen);
+    const auto found = record.contacts.find(peer);
+    if (found == record.contacts.end()) {
+        // The copy that wrote last, alone, knows that from its metadata.
+        const bool last_writer =
+            lost.size() == seen.peers.size() && std::all_of(lost.begin(), lost.end(), is_outdated);
+        return last_writer ? std::optional(Contact{.peer = Role::secondary}) : std::nullopt;
+    }
+    // A promoted peer without good data of its own writes on to the third copy and fences nobody
+    // (conn_try_outdate_peer() in drbd_nl.c).
+    const Contact& contact = found->second;
+    const bool third_may_be_ahead =
+        contact.peer != Role::secondary && contact.disk <= Disk::outdated &&
+        std::any_of(lost.begin(), lost.end(), [&](const Peer& each) { return each.name != peer; });
+    return third_may_be_ahead ? std::nullopt : std::optional(contact);
+}
 
 std::filesystem::path record_file(const std::filesystem::path& folder, std::string_view resource) {
     return folder / fmt::format("{}.peer", resource);
 }
 
 std::string text_of(const PeerRecord& record) {
-    std::string text(never_seen);
-    if (record.contact) {
-        const auto seen =
-            std::chrono::duration_cast<Milliseconds>(record.contact->seen.time_since_epoch());
-        text = fmt::format("contact {} {} {} {}", seen.count(), record.contact->at,
-                           to_string(record.contact->peer), to_string(record.contact->disk));
-    }
+    std::string text = record.contact ? line_of(*record.contact) : std::string(never_seen);
     text += "\n";
+    for (const auto& [name, contact] : record.contacts) {
+        text += fmt::format("peer {} {}\n", name, line_of(contact));
+    }
     text += record.members.text(record_size - text.size() - last_line.size());
     text += last_line;
     return text;
@@ -65,9 +110,12 @@ Result<PeerRecord> parse_record(std::string_view text) {
     if (first == std::string_view::npos || last == std::string_view::npos || last < first) {
         return fail(damaged());
     }
-    const auto contact = TRY(contact_of(text.substr(0, first)));
-    const auto members = quorum::History::parse(text.substr(first + 1, last - first));
-    return members ? Result<PeerRecord>(PeerRecord{contact, *members}) : fail(members.error());
+    PeerRecord record;
+    record.contact = TRY(contact_of(text.substr(0, first)));
+    std::string_view rest = text.substr(first + 1, last - first);
+    TRY(take_contacts(rest, record));
+    record.members = TRY(quorum::History::parse(rest));
+    return record;
 }
 
 Result<PeerRecord> read_record(const std::filesystem::path& folder, std::string_view resource) {

@@ -1,5 +1,6 @@
 #include <twinsite/base/text.hpp>
 #include <twinsite/mirror/decision.hpp>
+#include <twinsite/mirror/peers.hpp>
 
 #include <fmt/format.h>
 
@@ -152,7 +153,10 @@ Assessment assess_promoted(const Observation& seen, const ScoreTable& scores) {
                                       peer_fault(seen))};
     }
     if (!has_quorum(seen)) {
-        result.score = never;
+        // An outdated peer no longer votes (calc_quorum() in drbd_state.c), so the fence handler's
+        // answer may restore the quorum. A demotion would only hang on the suspended I/O.
+        const bool undecided = seen.suspended.find("fencing") != std::string::npos;
+        result.score = undecided ? result.score : never;
         result.degraded = true;
         result.reason = "DRBD has lost its quorum";
     }
@@ -181,7 +185,9 @@ Assessment assess_unpromoted(const Observation& seen, const ScoreTable& scores) 
     }
     const Disk disk = local_disk(seen);
     result.degraded = true;
-    if (disk == Disk::consistent && scores.consistent > 0 && !cut_off(seen)) {
+    if (std::string fault = naming_fault(seen); !fault.empty()) {
+        result.reason = std::move(fault);
+    } else if (disk == Disk::consistent && scores.consistent > 0 && !cut_off(seen)) {
         result.score = scores.consistent;
         result.reason = local_fault(seen);
     } else if (disk != Disk::up_to_date) {
@@ -189,7 +195,8 @@ Assessment assess_unpromoted(const Observation& seen, const ScoreTable& scores) 
     } else if (cut_off(seen)) {
         result.reason = std::string(cut_off_reason);
     } else {
-        result.score = some_peer_unknown(seen) ? scores.peer_unknown : scores.good;
+        const bool in_doubt = some_peer_unknown(seen) && !follows_promoted(seen);
+        result.score = in_doubt ? scores.peer_unknown : scores.good;
         result.reason = peer_fault(seen);
         result.degraded = !result.reason.empty();
     }
@@ -199,11 +206,7 @@ Assessment assess_unpromoted(const Observation& seen, const ScoreTable& scores) 
 } // namespace
 
 bool left_to_peer(const Observation& seen, const Assessment& now) {
-    const auto serves = [](const Peer& peer) {
-        return peer.connection == Connection::connected && peer.role == Role::primary;
-    };
-    return now.state == State::unpromoted &&
-           (now.score > 0 || std::any_of(seen.peers.begin(), seen.peers.end(), serves));
+    return now.state == State::unpromoted && (now.score > 0 || has_promoted_peer(seen));
 }
 
 Result<ScoreTable> parse_scores(std::string_view text) {
@@ -255,6 +258,9 @@ PromotionVerdict may_promote(const Observation& seen, const PromotionRules& rule
     if (seen.role == Role::unknown) {
         return {Promotion::refused, std::string(unknown_role_reason)};
     }
+    if (std::string fault = naming_fault(seen); !fault.empty()) {
+        return {Promotion::refused, std::move(fault)};
+    }
     if (attaching(seen) || std::any_of(seen.peers.begin(), seen.peers.end(), handshake)) {
         return {Promotion::wait, "the peers are still comparing their data"};
     }
@@ -279,10 +285,25 @@ PromotionVerdict may_promote(const Observation& seen, const PromotionRules& rule
             return {Promotion::wait, "the peer is connected and still promoted"};
         }
     }
+    if (!has_quorum(seen)) { // the kernel refuses before it asks the fence handler
+        return is_stale_copy(seen) && rules.loss_accepted
+                   ? PromotionVerdict{Promotion::force, {}}
+                   : PromotionVerdict{
+                         Promotion::refused,
+                         "DRBD has no quorum: bring the peer back, or run twinsite go-live"};
+    }
     return {Promotion::go, {}};
 }
 
 bool in_touch(const Observation& seen) {
+    if (has_several_peers(seen)) {
+        // One without a disk cannot show what it has written.
+        return has_promoted_peer(seen) ||
+               std::all_of(seen.peers.begin(), seen.peers.end(), [](const Peer& peer) {
+                   return peer.connection == Connection::connected &&
+                          disk_of(peer) >= Disk::inconsistent;
+               });
+    }
     // DRBD 8.4 calls every copy up to date that is connected, also with a side without a disk
     // (sanitize_state() in drbd_state.c). Only where that one is promoted has it looked at the
     // generations (receive_uuids() in drbd_receiver.c).
@@ -299,8 +320,13 @@ bool is_drbd_9(const Observation& seen) {
 }
 
 bool may_settle(const Observation& seen) {
-    return is_drbd_9(seen) && seen.role == Role::secondary &&
-           local_disk(seen) == Disk::consistent && !cut_off(seen);
+    // Two survivors exchange the last writes of the dead one in a short resync.
+    const Disk disk = local_disk(seen);
+    const bool reconciling = has_several_peers(seen) && !in_touch(seen) &&
+                             some_peer_up_to_date(seen) &&
+                             (disk == Disk::inconsistent || disk == Disk::outdated);
+    return is_drbd_9(seen) && seen.role == Role::secondary && !cut_off(seen) &&
+           (disk == Disk::consistent || reconciling);
 }
 
 bool may_be_joining(const Observation& seen) {
@@ -328,6 +354,9 @@ std::uint64_t out_of_sync_kib(const Observation& seen) {
 std::uint64_t unsent_kib(const Observation& seen) {
     std::uint64_t marked = 0;
     for (const Peer& peer : seen.peers) {
+        if (has_several_peers(seen) && peer.role != Role::primary) {
+            continue; // these marks are writes of the third copy that this peer has missed
+        }
         for (const PeerVolume& volume : peer.volumes) {
             const bool replicated = peer.connection == Connection::connected &&
                                     volume.replication == Replication::established;
@@ -343,64 +372,8 @@ bool is_on_its_own(const Observation& seen) {
 
 bool is_stale_copy(const Observation& seen) {
     const Disk disk = local_disk(seen);
-    return is_on_its_own(seen) && (disk == Disk::outdated || disk == Disk::consistent);
-}
-
-Options parse_options(std::string_view shown) {
-    Options options;
-    // Only 9 has node ids, and prints the option only when it is off.
-    options.auto_promote = shown.find("node-id") != std::string_view::npos;
-    for (const std::string_view line : lines(shown)) {
-        // "        fencing         \tresource-only;"
-        const auto words = split(line, " \t;");
-        if (words.size() < 2) {
-            continue;
-        }
-        if (words[0] == "auto-promote") {
-            options.auto_promote = words[1] != "no";
-        } else if (words[0] == "allow-two-primaries") {
-            options.allow_two_primaries = words[1] == "yes";
-        } else if (words[0] == "fencing") {
-            options.fencing = words[1];
-        } else if (words[0] == "protocol") {
-            options.protocol = words[1];
-        } else if (words[0] == "disk" && words[1].size() > 2 && words[1].front() == '"') {
-            // The path of a backing device; without quotes it opens a section.
-            options.disks.push_back(words[1].substr(1, words[1].size() - 2));
-        } else if ((words[0] == "address" || words[0] == "_this_host") && words.size() > 2) {
-            const auto port = parse_integer(words[2].substr(words[2].rfind(':') + 1), 1, 65535);
-            options.port = static_cast<unsigned>(port.value_or(0));
-        }
-    }
-    return options;
-}
-
-Status check_primaries(const Options& options, int promoted_max) {
-    if (options.auto_promote) {
-        return fail(
-            ErrorKind::not_installed,
-            "auto-promote is on in this node's DRBD: whoever opens the device would promote "
-            "this copy past the cluster; write auto-promote no into the options of its file");
-    }
-    if (promoted_max > 2) {
-        return fail(ErrorKind::invalid_config, "promoted-max is more than DRBD's two primaries");
-    }
-    if (promoted_max == 2 && !options.allow_two_primaries) {
-        return fail(ErrorKind::not_installed,
-                    "promoted-max is 2, but allow-two-primaries of this node's DRBD is not set");
-    }
-    if (promoted_max == 2 && options.fencing != "resource-and-stonith") {
-        return fail(
-            ErrorKind::not_installed,
-            fmt::format(
-                "two primaries need fencing resource-and-stonith in this node's DRBD, not {}",
-                printable(options.fencing)));
-    }
-    if (promoted_max == 1 && options.allow_two_primaries) {
-        return fail(ErrorKind::not_installed, "allow-two-primaries is set in this node's DRBD, but "
-                                              "promoted-max is 1: one of them is wrong");
-    }
-    return {};
+    return is_on_its_own(seen) && (disk == Disk::outdated || disk == Disk::consistent ||
+                                   (disk == Disk::up_to_date && !has_quorum(seen)));
 }
 
 bool settled(const Observation& seen) {

@@ -66,6 +66,25 @@ Error undefined(std::string_view resource) {
                         resource)};
 }
 
+/// Why DRBD 9 will never come up on this node as it is, from what drbdadm adjust said; "" when that
+/// is not known.
+std::string lasting_fault(const process::Output& output) {
+    const auto says = [&](std::string_view text) {
+        return output.err.find(text) != std::string::npos;
+    };
+    if (says("ambiguous node id")) {
+        return "its node-id in DRBD's file is not the one in its metadata: restore the order of "
+               "sites and copies in the topology";
+    }
+    if (says("Not enough free bitmap")) {
+        return "its metadata have no room for another peer: take the new copy out of the topology";
+    }
+    if (says("No valid meta data found")) {
+        return "its disk has no metadata for DRBD 9: those of 8.4 must be converted first";
+    }
+    return says("Parse error") ? "DRBD 9 cannot read its files: " + what_went_wrong(output) : "";
+}
+
 } // namespace
 
 std::string what_went_wrong(const process::Output& output) {
@@ -137,6 +156,12 @@ Result<Observation> Drbd::observe(const Deadline& deadline) {
     const bool nine = version >= 9;
     const SystemClock clock;
     auto seen = ask_drbdsetup(nine, nine ? deadline : deadline.within(clock, timeout));
+    if (!seen && nine && seen.error().kind != ErrorKind::timeout) {
+        if (const auto tools = check_tools(deadline); !tools) {
+            // Not not_installed: from a probe, Pacemaker takes that for "stopped".
+            return fail(ErrorKind::protocol, tools.error().message);
+        }
+    }
     if (seen || nine || seen.error().kind != ErrorKind::timeout) {
         return seen;
     }
@@ -178,7 +203,20 @@ Status Drbd::drbdadm(std::string_view verb, const Deadline& deadline) {
     return outcome(what, runner_.run(what, deadline));
 }
 
+Status Drbd::check_tools(const Deadline& deadline) {
+    if (module_version().value_or(0) < 9) {
+        return {};
+    }
+    const auto said = runner_.run(command({"drbdadm", "--version"}), deadline);
+    if (said && said->out.find("DRBDADM_VERSION=8.") != std::string::npos) {
+        return fail(ErrorKind::not_installed, "the DRBD module is version 9 and drbd-utils are "
+                                              "version 8: install drbd-utils 9.22 or later");
+    }
+    return {};
+}
+
 Status Drbd::check_configured(const Deadline& deadline) {
+    TRY(check_tools(deadline));
     const auto what = command({"drbdadm", "sh-dev", resource_});
     const auto output = TRY(runner_.run(what, deadline));
     if (output.ok()) {
@@ -203,7 +241,14 @@ Status Drbd::bring_up(const Deadline& deadline) {
         }
     }
     // adjust also completes a bring-up that was interrupted between any two steps; up does not.
-    const auto up = drbdadm("adjust", deadline);
+    const auto adjust = command({"drbdadm", "adjust", resource_});
+    const auto output = runner_.run(adjust, deadline);
+    const auto up = outcome(adjust, output);
+    if (!up && output && module_version().value_or(0) >= 9) {
+        if (const std::string fault = lasting_fault(*output); !fault.empty()) {
+            return fail(ErrorKind::not_installed, fmt::format("{}: {}", resource_, fault));
+        }
+    }
     if (!up && says_undefined(up.error().message)) {
         return fail(undefined(resource_));
     }
@@ -304,7 +349,6 @@ Result<Options> Drbd::options(const Deadline& deadline) {
 }
 
 Result<std::string> Drbd::generation(const Observation& seen, const Deadline& deadline) {
-    // 9 keeps them for each peer; which of them these are makes a difference only beyond two nodes.
     const bool nine = is_drbd_9(seen);
     Generations all;
     for (const Volume& volume : seen.volumes) {

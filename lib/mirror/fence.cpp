@@ -154,6 +154,26 @@ std::string missing_writes(const Contact& contact, const quorum::Share& votes) {
                  "promoted peer, which may have written on";
 }
 
+std::string missing_writes(const PeerRecord& record, const Observation& seen, TimePoint now) {
+    for (const Peer& peer : seen.peers) {
+        const bool has_disk =
+            std::all_of(peer.volumes.begin(), peer.volumes.end(),
+                        [](const PeerVolume& each) { return each.disk >= Disk::inconsistent; });
+        if (peer.connection == Connection::connected && has_disk) {
+            continue;
+        }
+        const auto contact = last_contact(record, seen, peer.name);
+        if (!contact) {
+            return fmt::format("{} may have written what this copy lacks: {}", peer.name, way_out);
+        }
+        std::string why = missing_writes(*contact, record.members.share(0, contact->seen, now));
+        if (!why.empty()) {
+            return why;
+        }
+    }
+    return {};
+}
+
 bool is_connected(const Observation& local) {
     return !local.peers.empty() &&
            std::all_of(local.peers.begin(), local.peers.end(),

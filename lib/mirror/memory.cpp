@@ -56,6 +56,13 @@ Memory memory_of(const Json& all) {
             }
         }
     }
+    if (const auto bans = all.find("bans-to-lift"); bans != all.end() && bans->is_array()) {
+        for (const Json& node : *bans) {
+            if (node.is_string()) {
+                memory.bans_to_lift.insert(node.get<std::string>());
+            }
+        }
+    }
     return memory;
 }
 
@@ -72,6 +79,9 @@ Json json_of(const Memory& memory) {
              {"peer-is-ahead", memory.peer_is_ahead},
              {"reconnecting", memory.reconnecting},
              {"roles", Json::array()}};
+    if (!memory.bans_to_lift.empty()) {
+        all["bans-to-lift"] = memory.bans_to_lift;
+    }
     if (memory.split_brain) {
         all["split-brain"] = {{"detected", memory.split_brain->detected},
                               {"generation", memory.split_brain->generation},

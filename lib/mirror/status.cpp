@@ -102,6 +102,7 @@ Result<Observation> parse_status(std::string_view output, std::string_view resou
         seen.configured = true;
         seen.role = role_of(text(each, "role"));
         seen.suspended = suspension(each);
+        seen.node_id = each.contains("node-id") ? static_cast<int>(number(each, "node-id")) : -1;
         for (const Json& device : list(each, "devices")) {
             seen.volumes.push_back(volume_of(device));
         }

@@ -52,6 +52,12 @@ void take_node(ClusterView& seen, const Element& node, const ClusterNames& names
     }
 }
 
+bool is_our_ban(const Element& ban, const ClusterNames& names) {
+    const std::string id = ban.attribute("id");
+    return id == ban_id(names.resource) ||
+           id == ban_id(ban_key(names.resource, ban.attribute("node")));
+}
+
 void take_replica(ClusterView& seen, const Element& resource, const std::string& clone,
                   const ClusterNames& names) {
     const std::string id = resource.attribute("id");
@@ -91,8 +97,9 @@ Result<ClusterView> parse_cluster_status(const std::string& text, const ClusterN
             take_replica(seen, element, clone, names);
         } else if (element.is("node_attributes")) {
             take_attributes(seen, element, names);
-        } else if (element.is("ban") && element.attribute("id") == ban_id(names.resource)) {
-            seen.banned_node = element.attribute("node");
+        } else if (element.is("ban") && is_our_ban(element, names) &&
+                   (seen.banned_node.empty() || seen.banned_node != names.own_node)) {
+            seen.banned_node = element.attribute("node"); // of several, the one on this node counts
         }
     });
     if (!fenced && seen.node == PeerNode::down) {

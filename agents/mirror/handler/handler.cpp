@@ -32,6 +32,30 @@ constexpr Milliseconds one_question{3000};
 /// For the monitor, which has a timeout of its own.
 constexpr Milliseconds review_look{6000};
 
+/// The answers that need no word from the cluster.
+std::optional<FenceVerdict> without_asking(const Observation& local, const HandlerCall& call) {
+    for (const std::string& fault :
+         {naming_fault(local), identity_fault(local, call.peer, call.peer_node_id)}) {
+        if (!fault.empty()) {
+            return FenceVerdict{.answer = FenceAnswer::failed, .reason = fault};
+        }
+    }
+    if (std::any_of(local.tiebreakers.begin(), local.tiebreakers.end(),
+                    [&](const Peer& peer) { return peer.name == call.peer; })) {
+        return FenceVerdict{.answer = FenceAnswer::peer_is_stale, .reason = "the peer has no copy"};
+    }
+    return is_connected(pair_with(local, call.peer)) ? std::optional(connected_again())
+                                                     : std::nullopt;
+}
+
+/// NOW lacks a peer that was still connected BEFORE.
+bool has_lost_more(const Observation& before, const Observation& now) {
+    const auto lost = lost_peers(now);
+    return std::any_of(lost.begin(), lost.end(), [&](const Peer& peer) {
+        return is_connected(pair_with(before, peer.name));
+    });
+}
+
 } // namespace
 
 Handler::Handler(HandlerCall call, Adapters adapters)
@@ -59,7 +83,8 @@ Result<ClusterView> Handler::cluster(const Deadline& deadline) {
 quorum::Share Handler::votes(std::uint32_t peer, const std::optional<PeerRecord>& record,
                              const Deadline& deadline) {
     const TimePoint now = adapters_.clock.now();
-    const TimePoint since = record && record->contact ? record->contact->seen : TimePoint{};
+    const auto contact = record ? last_contact(*record, local_, call_.peer) : std::nullopt;
+    const TimePoint since = contact ? contact->seen : TimePoint{};
     if (record && record->members.fresh(now)) {
         return record->members.share(peer, since, now);
     }
@@ -108,6 +133,26 @@ bool Handler::two_primaries(const Deadline& deadline) {
     return !options || options->allow_two_primaries;
 }
 
+/// Somebody may be lifting the ban of an earlier loss at this moment. And first the note, then the
+/// ban: a ban nobody remembers would outlive its reason.
+Result<Ban> Handler::replace_ban(const std::string& key, const std::optional<Ban>& earlier,
+                                 const std::string& clone, const Deadline& deadline) {
+    Ban ban = new_ban(call_.peer);
+    if (has_several_peers(local_)) {
+        remember([&](Memory& memory) { memory.bans_to_lift.insert(call_.peer); });
+        // The earlier one may be the third copy's, and still needed.
+        TRY(earlier ? renew_ban(key, ban, adapters_.runner, deadline)
+                    : place_ban(key, clone, ban, adapters_.runner, deadline));
+        return ban;
+    }
+    if (earlier) {
+        TRY(lift_ban(key, *earlier, adapters_.runner, deadline));
+    }
+    remember([&](Memory& memory) { memory.banned_node = call_.peer; });
+    TRY(place_ban(key, clone, ban, adapters_.runner, deadline));
+    return ban;
+}
+
 FenceVerdict Handler::ban_peer(const FenceVerdict& verdict, const ClusterView& seen,
                                const Deadline& deadline) {
     const auto not_yet = [](std::string_view why) {
@@ -116,8 +161,10 @@ FenceVerdict Handler::ban_peer(const FenceVerdict& verdict, const ClusterView& s
     };
     constexpr std::string_view unconfirmed =
         "the peer's cluster does not confirm: it may be beyond a cut";
+    const std::string key =
+        has_several_peers(local_) ? ban_key(call_.resource, call_.peer) : call_.resource;
     const auto known_there = [&] {
-        return read_ban(call_.resource, call_.peer, adapters_.runner, deadline,
+        return read_ban(key, call_.peer, adapters_.runner, deadline,
                         [&] { return peer_has_gone(); });
     };
     const auto before = known_there();
@@ -130,31 +177,22 @@ FenceVerdict Handler::ban_peer(const FenceVerdict& verdict, const ClusterView& s
     if (!local) {
         return not_yet(local.error().message);
     }
-    if (is_connected(*local)) {
+    if (is_connected(pair_with(*local, call_.peer))) {
         return connected_again();
     }
-    if (*before && (*before)->node == call_.peer) {
-        if (call_.review && !waits_for_fencing(*local)) {
-            return verdict; // the ban of this very loss
-        }
-        // The ban of an earlier loss, which somebody may be lifting at this moment.
-        if (const auto gone = lift_ban(call_.resource, **before, adapters_.runner, deadline);
-            !gone) {
-            return not_yet(gone.error().message);
-        }
+    const auto earlier = *before && (*before)->node == call_.peer ? *before : std::nullopt;
+    if (earlier && call_.review && local->role == Role::primary && !waits_for_fencing(*local)) {
+        return verdict; // the ban of this very loss
     }
     if (seen.clone.empty()) {
         return not_yet(fmt::format("the cluster has no clone of {}", call_.mirror));
     }
-    // First the note, then the ban: a ban nobody remembers would outlive its reason.
-    remember([&](Memory& memory) { memory.banned_node = call_.peer; });
-    const Ban ban = new_ban(call_.peer);
-    if (const auto placed = place_ban(call_.resource, seen.clone, ban, adapters_.runner, deadline);
-        !placed) {
-        return not_yet(placed.error().message);
+    const auto ban = replace_ban(key, earlier, seen.clone, deadline);
+    if (!ban) {
+        return not_yet(ban.error().message);
     }
     const auto after = known_there();
-    if (!after || *after != ban) {
+    if (!after || *after != *ban) {
         return not_yet(unconfirmed);
     }
     log::notice("{}: {} is kept from promotion", call_.resource, call_.peer);
@@ -177,19 +215,17 @@ void Handler::note_acceptance(const std::string& value) {
 
 FenceVerdict Handler::ask(const Deadline& deadline) {
     const auto local = adapters_.mirror.observe(deadline);
-    local_ = local ? *local : local_;
-    if (local && std::any_of(local->tiebreakers.begin(), local->tiebreakers.end(),
-                             [&](const Peer& peer) { return peer.name == call_.peer; })) {
-        return {.answer = FenceAnswer::peer_is_stale, .reason = "the peer has no copy"};
-    }
-    if (local && is_connected(*local)) {
-        return connected_again();
-    }
     if (!local) {
         return {.answer = FenceAnswer::failed, .ask_again = true, .reason = local.error().message};
     }
+    local_ = *local;
+    if (auto verdict = without_asking(*local, call_)) {
+        return *std::move(verdict);
+    }
     if (arbitration_.in_charge()) {
-        return ask_witness(*local, deadline);
+        return has_several_peers(*local)
+                   ? FenceVerdict{.reason = "the witness cannot arbitrate between three copies"}
+                   : ask_witness(*local, deadline);
     }
     const auto read = read_record(adapters_.folders.run, call_.resource);
     const auto record = read ? std::optional(*read) : std::nullopt;
@@ -231,9 +267,10 @@ FenceVerdict Handler::judge(const ClusterView& seen, const Observation& local,
                             const std::optional<PeerRecord>& record, const Deadline& deadline) {
     const auto memory = memory_.load();
     FenceQuestion question{.own_node = call_.own_node,
-                           .local = local,
+                           .local = pair_with(local, call_.peer),
                            .cluster = seen,
-                           .contact = record ? record->contact : std::nullopt,
+                           .contact =
+                               record ? last_contact(*record, local, call_.peer) : std::nullopt,
                            .votes = votes(seen.peer_id, record, deadline),
                            .peer_is_ahead = memory && memory->peer_is_ahead,
                            .loss_accepted = loss_is_accepted(seen.accepted_loss, adapters_.now())};
@@ -266,10 +303,30 @@ void Handler::note_word(const FenceVerdict& verdict) {
     }
 }
 
+Status Handler::fence_other_peers(const Deadline& deadline) {
+    for (const Peer& peer : lost_peers(local_)) {
+        if (!has_several_peers(local_) || peer.name == call_.peer || is_outdated(peer)) {
+            continue;
+        }
+        HandlerCall other = call_;
+        other.peer = peer.name;
+        other.peer_node_id = peer.node_id;
+        const FenceVerdict verdict = Handler(other, adapters_).ask(deadline);
+        if (!proves(local_, verdict.answer)) {
+            return fail(ErrorKind::conflict, fmt::format("{}: {}", peer.name, verdict.reason));
+        }
+    }
+    return {};
+}
+
 Status Handler::release_io(const Deadline& deadline) {
+    TRY(fence_other_peers(deadline));
     const auto before = TRY(adapters_.mirror.observe(deadline));
     if (!waits_for_fencing(before) || is_connected(before)) {
         return {}; // it goes on by itself
+    }
+    if (has_lost_more(local_, before)) {
+        return fail(ErrorKind::conflict, "another peer was lost meanwhile");
     }
     const auto resumed = adapters_.mirror.resume_io(before, deadline);
     const auto after = adapters_.mirror.observe(deadline);
@@ -319,54 +376,6 @@ int Handler::fence_peer() {
             replace_file(refusal_file(adapters_.folders, call_.resource), verdict.reason + "\n"));
     }
     return static_cast<int>(verdict.answer);
-}
-
-int Handler::unfence(const std::string& node) {
-    const auto deadline = Deadline::after(adapters_.clock, one_look);
-    const auto lifted = lift_ban_when_whole(call_.resource, node, adapters_.mirror,
-                                            adapters_.runner, adapters_.clock, deadline);
-    if (!lifted) {
-        log::warning("{}: {} may still be kept from promotion: {}; the next monitor tries again",
-                     call_.resource, node, lifted.error().message);
-        return 1;
-    }
-    if (*lifted) {
-        log::notice("{}: {} is resynced and may be promoted again", call_.resource, node);
-    }
-    return 0;
-}
-
-int Handler::split_brain() {
-    const auto deadline = Deadline::after(adapters_.clock, one_look);
-    SplitBrain split{.detected = adapters_.now()};
-    if (const auto seen = adapters_.mirror.observe(deadline); seen && !seen->volumes.empty()) {
-        split.role = seen->role;
-        split.out_of_sync_kib = out_of_sync_kib(*seen);
-        if (auto generation = adapters_.mirror.generation(*seen, deadline); generation) {
-            split.generation = *generation;
-        }
-    }
-    remember([&](Memory& memory) { memory.split_brain = split; });
-    log::error("{}: SPLIT BRAIN: this side is {} and wrote {} KiB since the sides parted; decide "
-               "with twinsite resolve {}",
-               call_.resource, to_string(split.role), split.out_of_sync_kib, call_.resource);
-    const auto told = NodeAttribute(split_attribute(call_.resource), adapters_.runner)
-                          .set(split_attribute_value(split), deadline);
-    if (!told) {
-        log::warning("{}", told.error().message);
-    }
-    return 0;
-}
-
-int Handler::out_of_sync() {
-    const auto seen = adapters_.mirror.observe(Deadline::after(adapters_.clock, one_look));
-    const std::uint64_t differing = seen ? out_of_sync_kib(*seen) : 0;
-    remember([&](Memory& memory) {
-        memory.verified = adapters_.now();
-        memory.differing_kib = differing;
-    });
-    log::error("{}: a verify run found {} KiB that differ", call_.resource, differing);
-    return 0;
 }
 
 int Handler::run() {

@@ -4,6 +4,7 @@
 #include "agents/mirror/arbitration.hpp"
 #include "agents/mirror/caretaker.hpp"
 #include "agents/mirror/handler/handler_call.hpp"
+#include "agents/mirror/promotion_ban.hpp"
 
 #include <twinsite/base/deadline.hpp>
 #include <twinsite/base/result.hpp>
@@ -41,6 +42,11 @@ private:
     int review();
     /// Once there is proof: what DRBD itself does when its handler brings it.
     Status release_io(const Deadline& deadline);
+    /// Releasing I/O ends the wait for every lost peer, so the others need their proof too.
+    Status fence_other_peers(const Deadline& deadline);
+    /// Places the ban KEY on the peer, in the place of EARLIER.
+    Result<Ban> replace_ban(const std::string& key, const std::optional<Ban>& earlier,
+                            const std::string& clone, const Deadline& deadline);
     void note_word(const FenceVerdict& verdict);
     /// NODE's copy is good again.
     int unfence(const std::string& node);

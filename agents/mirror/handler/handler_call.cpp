@@ -63,6 +63,8 @@ Result<HandlerCall> HandlerCall::from(std::span<const char* const> arguments) {
     if (!plain_name(call.mirror) || (!call.peer.empty() && !plain_name(call.peer))) {
         return fail(ErrorKind::invalid_config, "the mirror's or the peer's name is no plain name");
     }
+    call.peer_node_id =
+        static_cast<int>(parse_integer(environment("DRBD_PEER_NODE_ID"), 0, 31).value_or(-1));
     call.review = !environment(review_variable).empty();
     if (call.peer.empty() && (call.event == "fence-peer" || call.event == "unfence-peer")) {
         return fail(ErrorKind::invalid_config,

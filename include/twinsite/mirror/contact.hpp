@@ -10,6 +10,7 @@
 
 #include <cstddef>
 #include <filesystem>
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -29,7 +30,15 @@ struct Contact {
 struct PeerRecord {
     std::optional<Contact> contact{}; ///< none: never since this node started
     quorum::History members{};
+    /// Three copies: the contact with each peer since the mirror was started. CONTACT is then the
+    /// last one with all of them.
+    std::map<std::string, Contact, std::less<>> contacts{};
 };
+
+/// The contact that the rule of isolation counts from for the lost PEER of SEEN; none when it is
+/// not known what that may have written. Pure.
+std::optional<Contact> last_contact(const PeerRecord& record, const Observation& seen,
+                                    std::string_view peer);
 
 /// Where the agent keeps what does not outlast a reboot.
 inline constexpr const char* run_folder = "/run/twinsite/mirror";

@@ -93,7 +93,8 @@ bool may_be_joining(const Observation& observation);
 /// connected, the kernel itself has compared both.
 bool is_on_its_own(const Observation& observation);
 
-/// Data that only an operator's word makes good enough: complete, but the peer may have newer.
+/// Data that only an operator's word makes good enough: complete, but the peer may have newer. That
+/// includes a copy without DRBD's quorum.
 bool is_stale_copy(const Observation& observation);
 
 /// What is marked as different between this copy and those of its peers.
@@ -106,7 +107,8 @@ std::uint64_t out_of_sync_kib(const Observation& observation);
 std::uint64_t unsent_kib(const Observation& observation);
 
 /// Some peer is connected, and where this side is a copy that may be promoted, the kernel has
-/// compared it with that peer's.
+/// compared it with that peer's. Of several peers it takes the promoted one, or all of them: two
+/// copies may have been left behind together.
 bool in_touch(const Observation& observation);
 
 /// What of DRBD's options matters here.

@@ -57,7 +57,7 @@ public:
     /// As the kernel has them. Only where the resource is configured.
     virtual Result<Options> options(const Deadline& deadline) = 0;
     /// All volumes' generation identifiers, as parse_generations takes them. On 9 those kept for
-    /// the first peer.
+    /// the first peer of SEEN: see pair_with().
     virtual Result<std::string> generation(const Observation& seen, const Deadline& deadline) = 0;
 };
 
@@ -97,6 +97,8 @@ private:
     Status set_role(const std::vector<std::string>& role, const Deadline& deadline);
     Result<Observation> ask_drbdsetup(bool nine, const Deadline& deadline);
     Result<Observation> read_proc(const Deadline& deadline);
+    /// Error not_installed: the module is 9 and the tools are known to be older.
+    Status check_tools(const Deadline& deadline);
 
     std::string resource_;
     process::CommandRunner& runner_;

@@ -55,7 +55,7 @@ struct ClusterView {
 
 struct FenceQuestion {
     std::string own_node;
-    Observation local;
+    Observation local; ///< of three copies only the pair that the question is about (pair_with())
     ClusterView cluster;
     std::optional<Contact> contact{}; ///< none: when the peer was last connected is not known
     quorum::Share votes{};            ///< since then
@@ -92,6 +92,9 @@ FenceVerdict decide_fence(const FenceQuestion& question);
 /// Why an unpromoted copy may lack acknowledged writes of the peer that it last saw at CONTACT,
 /// with VOTES since then; "" when it does not.
 std::string missing_writes(const Contact& contact, const quorum::Share& votes);
+
+/// The same for a copy with several peers, about each one that it cannot compare itself with.
+std::string missing_writes(const PeerRecord& record, const Observation& seen, TimePoint now);
 
 /// The kernel lets standing I/O go on after this ANSWER (drbd_nl.c, conn_try_outdate_peer).
 bool proves(const Observation& local, FenceAnswer answer);

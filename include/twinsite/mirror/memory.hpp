@@ -9,6 +9,7 @@
 #include <filesystem>
 #include <functional>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -59,6 +60,8 @@ struct Memory {
     bool peer_is_ahead = false;
     /// This side ends its connection to make it anew.
     bool reconnecting = false;
+    /// Three copies: the nodes whose bans the monitor lifts once they are resynced.
+    std::set<std::string> bans_to_lift{};
 
     friend bool operator==(const Memory&, const Memory&) = default;
 };

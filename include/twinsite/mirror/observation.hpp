@@ -91,6 +91,7 @@ struct Observation {
     std::vector<Peer> tiebreakers{};
     /// Why this comes from another source than usual, for the admin; "" when it does not.
     std::string detour{};
+    int node_id = -1; ///< this node's on DRBD 9; -1 on 8.4
 
     friend bool operator==(const Observation&, const Observation&) = default;
 };

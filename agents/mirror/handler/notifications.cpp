@@ -1,0 +1,75 @@
+// The events that the kernel only reports: it does not act on the handler's answer.
+#include "agents/mirror/handler/handler.hpp"
+
+#include <twinsite/log/log.hpp>
+#include <twinsite/mirror/node_attribute.hpp>
+
+namespace twinsite::mirror {
+namespace {
+
+constexpr Milliseconds timeout{10000};
+
+} // namespace
+
+int Handler::unfence(const std::string& node) {
+    const auto deadline = Deadline::after(adapters_.clock, timeout);
+    std::string key = call_.resource;
+    if (call_.peer_node_id >= 0) {
+        const auto seen = adapters_.mirror.observe(deadline);
+        if (seen && has_several_peers(*seen)) {
+            // The node that placed the ban may be dead by now.
+            remember([&](Memory& memory) { memory.bans_to_lift.insert(node); });
+            if (!vouches_for(*seen, node)) {
+                return 0;
+            }
+            key = ban_key(call_.resource, node);
+        }
+    }
+    const auto lifted = lift_ban_when_whole(key, node, adapters_.mirror, adapters_.runner,
+                                            adapters_.clock, deadline);
+    if (!lifted) {
+        log::warning("{}: {} may still be kept from promotion: {}; the next monitor tries again",
+                     call_.resource, node, lifted.error().message);
+        return 1;
+    }
+    if (*lifted) {
+        log::notice("{}: {} is resynced and may be promoted again", call_.resource, node);
+    }
+    return 0;
+}
+
+int Handler::split_brain() {
+    const auto deadline = Deadline::after(adapters_.clock, timeout);
+    SplitBrain split{.detected = adapters_.now()};
+    if (const auto seen = adapters_.mirror.observe(deadline); seen && !seen->volumes.empty()) {
+        const Observation pair = pair_with(*seen, call_.peer);
+        split.role = seen->role;
+        split.out_of_sync_kib = out_of_sync_kib(pair);
+        if (auto generation = adapters_.mirror.generation(pair, deadline); generation) {
+            split.generation = *generation;
+        }
+    }
+    remember([&](Memory& memory) { memory.split_brain = split; });
+    log::error("{}: SPLIT BRAIN: this side is {} and wrote {} KiB since the sides parted; decide "
+               "with twinsite resolve {}",
+               call_.resource, to_string(split.role), split.out_of_sync_kib, call_.resource);
+    const auto told = NodeAttribute(split_attribute(call_.resource), adapters_.runner)
+                          .set(split_attribute_value(split), deadline);
+    if (!told) {
+        log::warning("{}", told.error().message);
+    }
+    return 0;
+}
+
+int Handler::out_of_sync() {
+    const auto seen = adapters_.mirror.observe(Deadline::after(adapters_.clock, timeout));
+    const std::uint64_t differing = seen ? out_of_sync_kib(*seen) : 0;
+    remember([&](Memory& memory) {
+        memory.verified = adapters_.now();
+        memory.differing_kib = differing;
+    });
+    log::error("{}: a verify run found {} KiB that differ", call_.resource, differing);
+    return 0;
+}
+
+} // namespace twinsite::mirror
