@@ -100,7 +100,7 @@ private:
         const bool fit = std::none_of(checks.begin(), checks.end(), [](const deploy::Check& each) {
             return each.verdict == Verdict::error;
         });
-        return fit ? Status()
+        return fit ? deploy::check_third_copies(topology_, machines_.reports())
                    : fail(ErrorKind::conflict, "the machines are not ready; nothing was changed");
     }
 

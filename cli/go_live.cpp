@@ -27,6 +27,15 @@ std::string since(const site::Takeover& takeover) {
     if (takeover.node != own_name()) {
         return fmt::format("; run this command on {} to see since when", takeover.node);
     }
+    const auto record = mirror::read_record(mirror::run_folder, takeover.lun);
+    if (record && !record->contacts.empty()) {
+        std::string all;
+        for (const auto& [peer, last] : record->contacts) {
+            all += fmt::format("; last contact with {}: {}", printable(peer),
+                               last.at == 0 ? "not known" : local_time(last.at));
+        }
+        return all;
+    }
     const auto contact = mirror::read_contact(mirror::run_folder, takeover.lun);
     if (!contact) {
         return "; since when is not known here";

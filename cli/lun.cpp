@@ -19,9 +19,9 @@ using deploy::Step;
 /// What remains of a LUN that the cluster has given up.
 std::vector<Step> leftovers(const site::Topology& before, const site::Lun& lun, bool delete_data) {
     std::vector<Step> steps;
-    for (const site::Replica& replica : lun.replicas()) {
+    for (const std::string& member : lun.members()) {
         steps.push_back(
-            {.node = replica.node,
+            {.node = member,
              .what = fmt::format("forget the mirror {}", lun.name),
              .program = {.argv = {"rm", "-f", "--", fmt::format("/etc/drbd.d/{}.res", lun.name)},
                          .input = {}}});
@@ -40,9 +40,12 @@ Exit run_lun_add(const Options& options, const AddLunOptions& add) {
     if (!loaded.topology) {
         return loaded.exit;
     }
-    const auto lun = site::new_lun(*loaded.topology, add.wish);
+    auto lun = site::new_lun(*loaded.topology, add.wish);
     if (!lun) {
         return report(options, lun.error(), Exit::usage);
+    }
+    if (lun->mirror.drbd == loaded.topology->drbd) {
+        lun->mirror.drbd.clear(); // it follows the cluster's
     }
     const auto next =
         change_topology(options, setting("luns", lun->name, config::to_text(*lun)), add.yes);

@@ -36,6 +36,11 @@ Status may_leave(const site::Topology& topology, const std::string& name) {
         return fail(ErrorKind::conflict, "run this on a node that stays");
     }
     for (const site::Lun& lun : topology.luns) {
+        if (lun.mirror.tiebreaker == name) {
+            return fail(
+                ErrorKind::conflict,
+                fmt::format("{} is the tiebreaker of {}: name another one first", name, lun.name));
+        }
         if (lun.has_replica_on(name)) {
             return fail(ErrorKind::conflict,
                         fmt::format("{} has a copy of {}: give that LUN another node under "

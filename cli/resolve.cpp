@@ -39,8 +39,9 @@ site::CopyFacts facts_of(const mirror::Observation& seen, const mirror::Memory& 
             return volume.disk == mirror::Disk::up_to_date ||
                    volume.disk == mirror::Disk::consistent;
         });
+    facts.connected = !seen.peers.empty();
     for (const mirror::Peer& peer : seen.peers) {
-        facts.connected = facts.connected || peer.connection == mirror::Connection::connected;
+        facts.connected = facts.connected && peer.connection == mirror::Connection::connected;
         facts.refuses_peer =
             facts.refuses_peer || peer.connection == mirror::Connection::stand_alone;
         for (const mirror::PeerVolume& volume : peer.volumes) {

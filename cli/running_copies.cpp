@@ -2,6 +2,7 @@
 
 #include <twinsite/base/text.hpp>
 #include <twinsite/deploy/sync.hpp>
+#include <twinsite/site/addition.hpp>
 
 #include <fmt/format.h>
 
@@ -110,6 +111,7 @@ Result<std::vector<Step>> steps_for_lun(Machines& machines, const site::Topology
     if (joining == 0 || joining == lun.volumes.size()) {
         return std::vector<Step>(); // with all of them missing, it is only about to start
     }
+    TRY(site::may_change_volumes(lun));
     for (const RunningCopy& copy : copies) {
         if (!copy.changes.runs) {
             return fail(may_not_join(lun, copy.node));

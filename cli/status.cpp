@@ -53,6 +53,9 @@ Json map_json(const site::SiteMap& map, const std::vector<site::Finding>& findin
                         {"site", lun.site},
                         {"copies", std::move(copies)},
                         {"trouble", lun.fault}});
+        if (const std::string& node = lun.lun->mirror.tiebreaker; !node.empty()) {
+            luns.back()["tiebreaker"] = {{"node", node}, {"running", !lun.tiebreaker_missing}};
+        }
         if (lun.behind_kib) {
             luns.back()["behind_kib"] = *lun.behind_kib;
         }

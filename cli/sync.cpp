@@ -68,6 +68,7 @@ private:
     /// What has to be run for the files to count, also those that an interrupted run has written.
     /// Error: something would be interrupted.
     Status plan() {
+        TRY(deploy::check_third_copies(topology_, machines_.reports()));
         for (const auto& [node, said] : machines_.reports()) {
             if (said.mirrors.empty()) {
                 continue;

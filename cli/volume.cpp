@@ -67,6 +67,7 @@ Status may_leave(const site::Topology& topology, const NamedDisk& disk,
                     fmt::format("{0} is the only disk of {1}: \"twinsite lun remove {1}\"",
                                 remove.name, disk.lun->name));
     }
+    TRY(site::may_change_volumes(*disk.lun));
     for (const site::Vm& vm : topology.vms) {
         if (vm.uses(*disk.lun, *disk.volume)) {
             const auto disks = vm.disks();

@@ -8,7 +8,9 @@ namespace twinsite::config {
 
 void FieldReader::value(std::string_view key, std::string& text, const site::Field& field) {
     if (!field.words.empty()) {
-        text = object_.one_of(key, field.words, text);
+        text = object_.any(key) == nullptr
+                   ? text
+                   : object_.one_of(key, field.words, text.empty() ? field.words.front() : text);
     } else if (field.required) {
         text = object_.required_string(key);
     } else {
@@ -114,10 +116,31 @@ void FieldReader::value(std::string_view key, site::Disks disks, const site::Fie
         require(problems_, where, disk.text.empty() ? "-" : disk.text, site::Form::path);
         disks.replicas.push_back({disk.name, disk.text});
     }
-    if (nodes->items.size() != 2) {
+    if (nodes->items.size() < 2 || nodes->items.size() > 3) {
         problems_.add("schema-invalid", object_.at(key),
-                      fmt::format("a mirror has two nodes, not {}", nodes->items.size()),
+                      fmt::format("a mirror has two or three nodes, not {}", nodes->items.size()),
                       "Name one storage node of each site.");
+    }
+}
+
+void FieldReader::value(std::string_view key, site::Paths paths, const site::Field& field) {
+    const Json* list = object_.value(key, JsonKind::array, field.required);
+    if (list == nullptr) {
+        return;
+    }
+    if (std::ssize(list->items) < field.low || std::ssize(list->items) > field.high) {
+        problems_.add("schema-invalid", object_.at(key),
+                      fmt::format("a mirror has {} to {} paths, not {}", field.low, field.high,
+                                  list->items.size()),
+                      "Write one for each network, or leave \"paths\" out.");
+    }
+    for (std::size_t i = 0; i < list->items.size(); ++i) {
+        const Json& json = list->items[i];
+        FieldReader addresses(json, below(object_.at(key), i), problems_);
+        site::MirrorPath& path = paths.all.emplace_back();
+        for (const Json& each : json.items) {
+            addresses.value(each.name, path[each.name], {.required = true, .form = site::Form::ip});
+        }
     }
 }
 

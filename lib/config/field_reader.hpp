@@ -41,6 +41,7 @@ public:
     void value(std::string_view key, site::Sites sites, const site::Field& field);
     void value(std::string_view key, site::Roles roles, const site::Field& field);
     void value(std::string_view key, site::Disks disks, const site::Field& field);
+    void value(std::string_view key, site::Paths paths, const site::Field& field);
     void value(std::string_view key, site::VmDisks disks, const site::Field& field);
     void value(std::string_view key, site::WhenToReturn when, const site::Field& field);
 
@@ -82,6 +83,8 @@ private:
 
     /// Defaults that follow from an item's name.
     static void prepare(site::Vm& vm);
+    /// No version yet: the cluster's is filled in once the whole file is read.
+    static void prepare(site::Lun& lun) { lun.mirror.drbd.clear(); }
     template <typename Other>
     static void prepare(Other& /*item*/) {}
 };

@@ -161,6 +161,7 @@ void check_references(const site::Topology& topology, Problems& problems) {
     for (const site::Lun& lun : topology.luns) {
         const std::string path = below("/luns", lun.name);
         sites.need(lun.home, below(path, "home"));
+        nodes.need(lun.mirror.tiebreaker, below(below(path, "mirror"), "tiebreaker"));
         const std::string disks = lun.place_of(lun.volumes.front());
         for (const site::Replica& replica : lun.replicas()) {
             const std::string where = below(below(disks, "nodes"), replica.node);

@@ -23,4 +23,7 @@ void check_rules(ObjectReader& /*object*/, const Other& /*free*/, Problems& /*pr
 /// Names that refer to nothing, with the nearest that exists.
 void check_references(const site::Topology& topology, Problems& problems);
 
+/// What a third copy, a tiebreaker and paths require of the rest of the file.
+void check_members(const site::Topology& topology, Problems& problems);
+
 } // namespace twinsite::config

@@ -117,8 +117,11 @@ public:
     void value(const char* key, site::Disks /*disks*/, const site::Field& field) {
         Document rule = by_name(defined("path"));
         rule["minProperties"] = 2;
-        rule["maxProperties"] = 2;
+        rule["maxProperties"] = 3;
         add(key, std::move(rule), field);
+    }
+    void value(const char* key, site::Paths /*paths*/, const site::Field& field) {
+        add(key, list_of(by_name(string_of(site::Form::ip)), field), field);
     }
     void value(const char* key, site::VmDisks /*disks*/, const site::Field& field) {
         add(key, list_of(defined("disk"), field), field);

@@ -44,6 +44,14 @@ void name_chap_users(site::Topology& topology) {
     }
 }
 
+void choose_drbd_versions(site::Topology& topology) {
+    for (site::Lun& lun : topology.luns) {
+        if (lun.mirror.drbd.empty()) {
+            lun.mirror.drbd = topology.drbd.empty() ? site::Mirror{}.drbd : topology.drbd;
+        }
+    }
+}
+
 void check_links(const site::Topology& topology, Problems& problems) {
     constexpr std::size_t most_links = 8; // knet
     for (const site::Node& node : topology.nodes) {
@@ -69,9 +77,11 @@ Result<Loaded> parse_topology(std::string_view text) {
     file.allow("$schema"); // for editors
     file.read(topology);
     name_chap_users(topology);
+    choose_drbd_versions(topology);
     number_nodes(topology, problems);
     check_links(topology, problems);
     check_references(topology, problems);
+    check_members(topology, problems);
 
     Loaded loaded;
     if (problems.findings.empty()) {

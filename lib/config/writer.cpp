@@ -62,6 +62,11 @@ public:
             json[key][replica.node] = replica.disk;
         }
     }
+    void value(const char* key, site::Paths paths, const site::Field& /*field*/) {
+        if (!paths.all.empty()) {
+            json[key] = paths.all;
+        }
+    }
     void value(const char* key, site::VmDisks disks, const site::Field& /*field*/) {
         json[key] = disks.vm.disks();
     }

@@ -3,6 +3,7 @@
 
 #include <twinsite/site/topology.hpp>
 
+#include <algorithm>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -38,9 +39,16 @@ inline std::string volume_in_pool(const site::Topology& topology, std::string_vi
     return device.starts_with(folder) ? std::string(device.substr(folder.size())) : std::string();
 }
 
-/// DRBD keeps a bit for every 4 KiB, and its activity log.
-inline std::int64_t with_metadata(std::int64_t size_mib) {
-    return size_mib + size_mib / 32768 + 4;
+/// DRBD keeps a bit for every 4 KiB and every other copy, and its activity log.
+inline std::int64_t with_metadata(const site::Volume& volume) {
+    return volume.size_mib + volume.size_mib * (std::ssize(volume.replicas) - 1) / 32768 + 4;
+}
+
+/// A tiebreaker does, whatever its roles.
+inline bool needs_drbd(const site::Topology& topology, const site::Node& node) {
+    return node.storage ||
+           std::any_of(topology.luns.begin(), topology.luns.end(),
+                       [&](const site::Lun& lun) { return lun.has_member(node.name); });
 }
 
 } // namespace twinsite::deploy

@@ -57,7 +57,7 @@ Result<std::vector<NodeFile>> files_for(const site::Topology& topology, const si
         {.path = topology_file, .content = text},
         {.path = corosync_file, .content = site::render_corosync(topology)}};
     for (const site::Lun& lun : topology.luns) {
-        if (lun.has_replica_on(node.name)) {
+        if (lun.has_member(node.name)) {
             files.push_back(
                 {.path = fmt::format("/etc/drbd.d/{}.res", lun.name),
                  .content = site::render_drbd_resource(topology, lun, sources.drbd_handler)});

@@ -100,10 +100,23 @@ Step drbdadm(const std::string& node, std::string what, std::vector<std::string>
         node, std::move(what), {.argv = std::move(words), .input = {}, .timeout = drbd_timeout}};
 }
 
-/// Both copies begin as the same data. HOME's counts where they may differ.
-void begin_first_generation(const Lun& lun, const std::string& home, const std::string& away,
-                            bool blank, std::vector<Step>& steps) {
-    for (const std::string& node : {away, home}) {
+/// The members of LUN's mirror; the first copy at home comes last.
+std::vector<std::string> home_last(const Topology& topology, const Lun& lun) {
+    std::vector<std::string> nodes = lun.members();
+    const auto found = std::find_if(nodes.begin(), nodes.end(), [&](const std::string& name) {
+        const site::Node* node = topology.node(name);
+        return node != nullptr && node->site == lun.home && lun.has_replica_on(name);
+    });
+    const auto home = found == nodes.end() ? nodes.begin() : found;
+    std::rotate(home, home + 1, nodes.end());
+    return nodes;
+}
+
+/// All copies begin as the same data. That of the last of NODES counts where they may differ.
+void begin_first_generation(const Lun& lun, const std::vector<std::string>& nodes, bool blank,
+                            std::vector<Step>& steps) {
+    const std::string& home = nodes.back();
+    for (const std::string& node : nodes) {
         // "up" fails where an interrupted run has brought it up.
         steps.push_back(drbdadm(node, "connect " + lun.name, {"adjust", lun.name}));
     }
@@ -121,7 +134,7 @@ void begin_first_generation(const Lun& lun, const std::string& home, const std::
                                 {"primary", "--force", lun.name}));
         steps.push_back(drbdadm(home, "let go of " + lun.name, {"secondary", lun.name}));
     }
-    for (const std::string& node : {away, home}) {
+    for (const std::string& node : nodes) {
         steps.push_back(
             drbdadm(node, fmt::format("leave {} to the cluster", lun.name), {"down", lun.name}));
     }
@@ -139,11 +152,11 @@ Step make_metadata(const Lun& lun, const std::string& node, const std::set<std::
     return drbdadm(node, "make the metadata of " + lun.name, std::move(words));
 }
 
-/// SIZE_MIB for guests, and room for DRBD's metadata behind them.
+/// VOLUME's size for guests, and room for DRBD's metadata behind them.
 Step make_volume(const Topology& topology, const std::string& node, const std::string& name,
-                 std::int64_t size_mib) {
+                 const site::Volume& volume) {
     const std::string& pool = topology.node(node)->pool;
-    const std::string size = fmt::format("{}m", with_metadata(size_mib));
+    const std::string size = fmt::format("{}m", with_metadata(volume));
     std::vector<std::string> argv{"lvcreate", "--yes", "--wipesignatures", "y", "--name", name};
     if (pool.find('/') == std::string::npos) {
         argv.insert(argv.end(), {"--size", size, pool});
@@ -151,7 +164,7 @@ Step make_volume(const Topology& topology, const std::string& node, const std::s
         argv.insert(argv.end(), {"--virtualsize", size, "--thinpool", pool});
     }
     return {node,
-            fmt::format("make a disk of {} MiB, {}", size_mib, name),
+            fmt::format("make a disk of {} MiB, {}", volume.size_mib, name),
             {.argv = std::move(argv), .input = {}, .timeout = service_timeout}};
 }
 
@@ -191,7 +204,7 @@ std::vector<Step> pool_steps(const Topology& topology, const Reports& reports) {
                 const std::string name = volume_in_pool(topology, node, devices[i]);
                 if (disk != nullptr && disk->missing && !name.empty() &&
                     lun.volumes[i].size_mib > 0) {
-                    steps.push_back(make_volume(topology, node, name, lun.volumes[i].size_mib));
+                    steps.push_back(make_volume(topology, node, name, lun.volumes[i]));
                 }
             }
         }
@@ -203,32 +216,54 @@ std::vector<Step> mirror_steps(const Topology& topology, const Reports& reports,
                                const std::set<std::string>& named) {
     std::vector<Step> steps;
     for (const Lun& lun : topology.luns) {
-        std::string home = lun.replicas().front().node;
-        std::string away = lun.replicas().back().node;
-        if (const site::Node* node = topology.node(away);
-            node != nullptr && node->site == lun.home) {
-            std::swap(home, away);
-        }
+        const std::vector<std::string> nodes = home_last(topology, lun);
         bool all_new = true;
-        for (const std::string& node : {away, home}) {
+        bool blank = true;
+        for (const std::string& node : nodes) {
+            if (!lun.has_replica_on(node)) {
+                continue;
+            }
             const Copy copy = copy_on(reports, lun, node);
             if (copy == Copy::none) {
                 steps.push_back(make_metadata(lun, node, named));
             }
             all_new &= copy == Copy::none || copy == Copy::fresh;
+            blank = blank && all_new && is_blank(reports.at(node), lun, node);
         }
         if (all_new) {
-            const bool blank =
-                is_blank(reports.at(home), lun, home) && is_blank(reports.at(away), lun, away);
-            begin_first_generation(lun, home, away, blank, steps);
+            begin_first_generation(lun, nodes, blank, steps);
         }
     }
     return steps;
 }
 
+Status check_third_copies(const Topology& topology, const Reports& reports) {
+    for (const Lun& lun : topology.luns) {
+        const std::string file = fmt::format("/etc/drbd.d/{}.res", lun.name);
+        bool changes = false;
+        std::string newcomer;
+        for (const site::Replica& replica : lun.replicas()) {
+            if (copy_on(reports, lun, replica.node) != Copy::data) {
+                newcomer = replica.node;
+                continue;
+            }
+            const auto& differing = reports.at(replica.node).differing;
+            changes |= std::find(differing.begin(), differing.end(), file) != differing.end();
+        }
+        if (lun.replicas().size() > 2 && changes && !newcomer.empty()) {
+            return fail(
+                ErrorKind::conflict,
+                fmt::format("{} shows no copy of {}, and a third copy cannot be added to a mirror "
+                            "that has data: its metadata have room for one peer only",
+                            newcomer, lun.name));
+        }
+    }
+    return {};
+}
+
 Result<std::vector<Step>> growth_steps(const Topology& topology, const Reports& reports,
                                        const Lun& lun, const site::Volume& volume) {
-    const std::int64_t wanted = with_metadata(volume.size_mib);
+    const std::int64_t wanted = with_metadata(volume);
     std::vector<Step> steps;
     for (const site::Replica& replica : volume.replicas) {
         const DiskReport* disk = find_disk(reports.at(replica.node), replica.disk);
@@ -267,7 +302,7 @@ std::vector<Step> service_steps(const Topology& topology, const Reports& reports
         if (report.cluster_runs || node == nullptr) {
             continue;
         }
-        if (node->storage) {
+        if (needs_drbd(topology, *node)) {
             steps.push_back(systemctl(name, "leave the mirrors to Pacemaker", {"disable", "drbd"}));
         }
         if (watchdogs) {

@@ -25,9 +25,9 @@ constexpr std::int64_t clock_difference_ms = 10'000;
 /// The kernel keeps some for itself.
 constexpr std::int64_t kernel_share = 16;
 
-std::vector<std::string> programs_for(const Node& node) {
+std::vector<std::string> programs_for(const Topology& topology, const Node& node) {
     std::vector<std::string> names{"Pacemaker", "Corosync"};
-    if (node.storage) {
+    if (needs_drbd(topology, node)) {
         names.emplace_back("DRBD");
     }
     if (node.compute) {
@@ -36,10 +36,10 @@ std::vector<std::string> programs_for(const Node& node) {
     return names;
 }
 
-Check check_system(const Node& node, const NodeReport& report) {
+Check check_system(const Topology& topology, const Node& node, const NodeReport& report) {
     std::string text = report.system;
     std::vector<std::string> missing;
-    for (const std::string& program : programs_for(node)) {
+    for (const std::string& program : programs_for(topology, node)) {
         const auto version = report.versions.find(program);
         if (version == report.versions.end()) {
             missing.push_back(program);
@@ -167,13 +167,27 @@ std::vector<std::string> addresses_of(const Node& node) {
     return addresses;
 }
 
+/// Those of the peers on each path of NODE's mirrors.
+void add_path_addresses(const Topology& topology, const Node& node, std::vector<std::string>& all) {
+    for (const Lun& lun : topology.luns) {
+        for (const site::MirrorPath& path : lun.mirror.paths) {
+            for (const auto& [peer, address] : path) {
+                if (lun.has_member(node.name) && peer != node.name &&
+                    std::find(all.begin(), all.end(), address) == all.end()) {
+                    all.push_back(address);
+                }
+            }
+        }
+    }
+}
+
 } // namespace
 
 Questions questions_for(const Topology& topology, const Node& node) {
     Questions questions{
         .disks = {}, .mirrors = {}, .addresses = {}, .files = {}, .watchdog = node.watchdog};
     for (const Lun& lun : topology.luns) {
-        if (lun.has_replica_on(node.name)) {
+        if (lun.has_member(node.name)) {
             questions.mirrors.push_back(lun.name);
         }
         const auto devices = disks_on(lun, node.name);
@@ -186,6 +200,7 @@ Questions questions_for(const Topology& topology, const Node& node) {
                                        addresses.end());
         }
     }
+    add_path_addresses(topology, node, questions.addresses);
     return questions;
 }
 
@@ -198,7 +213,7 @@ std::vector<Check> preflight(const Topology& topology, const Reports& reports, s
             continue; // the caller has said why
         }
         const NodeReport& report = found->second;
-        checks.push_back(check_system(node, report));
+        checks.push_back(check_system(topology, node, report));
         checks.push_back(check_name(node, report));
         checks.push_back(check_clock(node, report, now_ms));
         if (node.memory_mib > 0) {

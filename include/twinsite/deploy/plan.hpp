@@ -38,4 +38,8 @@ Result<std::vector<Step>> growth_steps(const site::Topology& topology, const Rep
 /// What has to run on every node before Pacemaker's configuration can be written.
 std::vector<Step> service_steps(const site::Topology& topology, const Reports& reports);
 
+/// Error conflict: copies that have data would get a file with a third one that has none. They
+/// would not attach their disks with it.
+Status check_third_copies(const site::Topology& topology, const Reports& reports);
+
 } // namespace twinsite::deploy

@@ -46,4 +46,7 @@ struct VmWish {
 /// new_lun.
 Result<Vm> new_vm(const Topology& topology, const VmWish& wish, const Xml& domain);
 
+/// Whether volumes can join and leave LUN once it has data. Error: conflict.
+Status may_change_volumes(const Lun& lun);
+
 } // namespace twinsite::site

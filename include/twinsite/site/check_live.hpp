@@ -45,4 +45,20 @@ std::vector<Finding> check_mirror_options(const Topology& topology, const Mirror
 std::vector<Finding> check_drbd_version(const Topology& topology, const std::string& node,
                                         int major);
 
+/// drbd-versions-mixed: by what the agents tell the cluster.
+std::vector<Finding> check_mixed_drbd(const Topology& topology, const ClusterState& state);
+
+/// What a node with DRBD 9 finds of one of its mirrors.
+struct MirrorFacts {
+    /// While it runs: the node-id of this node and of each peer, by name.
+    std::map<std::string, int> node_ids{};
+    // While it does not.
+    std::string file_fault{};                ///< why drbdadm cannot use its file
+    std::vector<std::string> old_metadata{}; ///< disks that still have the metadata of 8.4
+};
+
+/// drbd-members-differ, drbd-file-unusable, drbd-metadata-not-converted.
+std::vector<Finding> check_drbd_9(const Topology& topology, const Lun& lun, const std::string& node,
+                                  const MirrorFacts& facts);
+
 } // namespace twinsite::site

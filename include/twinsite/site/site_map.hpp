@@ -51,6 +51,7 @@ struct LunEntry {
     std::optional<std::int64_t> behind_kib{};
     /// When both copies were compared last, in seconds since 1970.
     std::optional<std::int64_t> verified{};
+    bool tiebreaker_missing = false; ///< it has one, and the mirror is not known to run there
 };
 
 struct VmEntry {

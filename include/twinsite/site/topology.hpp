@@ -88,12 +88,15 @@ struct Volume {
     std::int64_t number = 0;       ///< LUN number that initiators see
     std::int64_t size_mib = 0;     ///< 0: not stated
     std::string device;            ///< /dev/drbdN
-    std::vector<Replica> replicas; ///< two, one per site, the same nodes for all of a LUN
+    std::vector<Replica> replicas; ///< two or three, the same nodes for all of a LUN
 
     /// N of /dev/drbdN; -1 when the device is called otherwise.
     [[nodiscard]] std::int64_t drbd_minor() const;
     bool operator==(const Volume&) const = default;
 };
+
+/// One network that a mirror replicates over: the address of each node in it, by name.
+using MirrorPath = std::map<std::string, std::string>;
 
 struct Mirror {
     std::int64_t port = 0;
@@ -108,6 +111,8 @@ struct Mirror {
     std::string verify_window;       ///< "22:00-05:00", local time; "" for any time
     std::int64_t max_behind_mib = 0; ///< protocol A: how far the peer may be behind, 0: any
     bool link_health = false;        ///< a lost or flapping link shows in Pacemaker's node health
+    std::string tiebreaker{};        ///< DRBD 9: a node that votes and has no copy; "" for none
+    std::vector<MirrorPath> paths{}; ///< DRBD 9; none: over the nodes' storage addresses
     bool operator==(const Mirror&) const = default;
 };
 
@@ -143,9 +148,12 @@ struct Lun {
     /// That its target listens on: none, one, or one in each storage network.
     [[nodiscard]] std::vector<Address> addresses() const;
     [[nodiscard]] bool has_named_volumes() const { return !volumes.front().name.empty(); }
-    /// That hold its data: two, one per site.
+    /// That hold its data: one per site, and on DRBD 9 perhaps a third.
     [[nodiscard]] const std::vector<Replica>& replicas() const { return volumes.front().replicas; }
     [[nodiscard]] bool has_replica_on(std::string_view node) const;
+    /// The nodes that run its mirror: those with a copy, then the tiebreaker.
+    [[nodiscard]] std::vector<std::string> members() const;
+    [[nodiscard]] bool has_member(std::string_view node) const;
     /// The number that DRBD knows VOLUME by: a DRBD resource without volume sections has volume 0.
     [[nodiscard]] std::int64_t drbd_volume(const Volume& volume) const;
     /// Where the file says what VOLUME is: "/luns/red/mirror", "/luns/red/volumes/data".
@@ -234,9 +242,13 @@ struct Topology {
     Policy policy;
     Migration migration;
     Wire wire;
+    std::string drbd{}; ///< the version of mirrors that name none; "" when not stated
 
     [[nodiscard]] const Node* node(std::string_view name) const;
     [[nodiscard]] const Pdu* pdu(std::string_view name) const;
+    /// DRBD 9's node-id of MEMBER, which stands in the metadata and must never change: the first
+    /// copy in each site has that site's number, a third member has 2.
+    [[nodiscard]] int drbd_node_id(const Lun& lun, std::string_view member) const;
     bool operator==(const Topology&) const = default;
 };
 

@@ -70,6 +70,10 @@ struct PowerOf {
 struct Disks {
     std::vector<Replica>& replicas;
 };
+/// [ { "rz1-a": "10.1.0.1", "rz2-a": "10.1.0.2" }, { "rz1-a": "10.2.0.1", "rz2-a": "10.2.0.2" } ]
+struct Paths {
+    std::vector<MirrorPath>& all;
+};
 /// Mirror and target of a LUN also say what its disk is, when it is the only one.
 struct MirrorOf {
     Lun& lun;

@@ -195,7 +195,8 @@ void describe_disk(auto& file, Volume& volume, bool required) {
                {.required = required,
                 .option = "disk",
                 .help = "One storage node of each site, with the disk, partition or logical volume "
-                        "that holds its copy"});
+                        "that holds its copy. DRBD 9 takes a third one, written last: never change "
+                        "their order"});
     file.value(
         "device", volume.device,
         {.required = required,
@@ -230,11 +231,21 @@ void describe(auto& file, MirrorOf of) {
          .high = 65535,
          .option = "address",
          .help = "TCP port of the replication, the same on both nodes and of no other mirror"});
-    file.value(
-        "drbd", mirror.drbd,
-        {.words = {"8.4", "9"},
-         .option = "node-id",
-         .help = "Version of DRBD's kernel module on both nodes: 8.4 and 9 want different files"});
+    file.value("drbd", mirror.drbd,
+               {.words = {"8.4", "9"},
+                .option = "node-id",
+                .help = "Version of DRBD's kernel module on its nodes: 8.4 and 9 want different "
+                        "files. The cluster's \"drbd\" changes the default"});
+    file.value("tiebreaker", mirror.tiebreaker,
+               {.form = Form::reference,
+                .option = "quorum",
+                .help = "With DRBD 9 and two copies: a third node without a disk, which votes in "
+                        "DRBD's own quorum. Choose one outside the LUN's home"});
+    file.value("paths", Paths{mirror.paths},
+               {.low = 1,
+                .high = 8,
+                .help = "With DRBD 9: for each network to replicate over, the address of each of "
+                        "the mirror's nodes. Without it their \"storage\" addresses"});
     file.value("protocol", mirror.protocol,
                {.words = {"A", "B", "C"},
                 .option = "protocol",
@@ -539,6 +550,9 @@ void describe(auto& file, Topology& topology) {
                 .help = "The hosts, by the names that \"uname -n\" gives there"});
     file.named("pdus", topology.pdus,
                {.always_written = true, .help = "Power distribution units that feed the nodes"});
+    file.value("drbd", topology.drbd,
+               {.words = {"8.4", "9"},
+                .help = "Version of DRBD for every mirror that names none. Without it 8.4"});
     file.named("luns", topology.luns,
                {.always_written = true, .help = "Disks that are mirrored between the sites"});
     file.named("vms", topology.vms, {.always_written = true, .help = "Virtual machines"});

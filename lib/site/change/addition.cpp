@@ -76,7 +76,7 @@ Result<std::vector<Replica>> disks_in_pools(const Topology& topology, const Lun*
     return replicas;
 }
 
-/// For one more volume of LUN, on the nodes that have the others.
+/// Disks called NAME on the nodes that have the copies of LUN.
 Result<std::vector<Replica>> disks_beside(const Topology& topology, const Lun& lun,
                                           const std::string& name) {
     std::vector<Replica> replicas;
@@ -84,10 +84,10 @@ Result<std::vector<Replica>> disks_beside(const Topology& topology, const Lun& l
         const Node* node = topology.node(other.node);
         if (node == nullptr || node->pool.empty()) {
             return fail(wrong(fmt::format("{} has no \"pool\" in the topology: name the disks "
-                                          "with --disk NODE:DEVICE, one per site",
+                                          "with --disk NODE:DEVICE, one per copy",
                                           other.node)));
         }
-        replicas.push_back({other.node, disk_in_pool(*node, fmt::format("{}_{}", lun.name, name))});
+        replicas.push_back({other.node, disk_in_pool(*node, name)});
     }
     return replicas;
 }
@@ -161,8 +161,9 @@ Result<Lun> new_lun(const Topology& topology, const LunWish& wish) {
             .mirror = model->mirror,
             .target = model->target,
             .address = model->address};
-    auto disks = TRY(wish.disks.empty() ? disks_in_pools(topology, model, wish.name)
-                                        : disks_from(wish.disks));
+    auto disks = TRY(!wish.disks.empty()           ? disks_from(wish.disks)
+                     : model->members().size() > 2 ? disks_beside(topology, *model, wish.name)
+                                                   : disks_in_pools(topology, model, wish.name));
     lun.volumes = {{.name = {},
                     .number = 0,
                     .size_mib = wish.size_mib,
@@ -174,6 +175,16 @@ Result<Lun> new_lun(const Topology& topology, const LunWish& wish) {
         lun.address.ip = wish.ip;
     }
     return lun;
+}
+
+Status may_change_volumes(const Lun& lun) {
+    if (lun.members().size() > 2) {
+        return fail(ErrorKind::conflict,
+                    fmt::format("the mirror of {} has three nodes, and volumes are added to and "
+                                "removed from mirrors of two only: use a LUN of its own",
+                                lun.name));
+    }
+    return {};
 }
 
 Result<Lun> with_volume(const Topology& topology, const VolumeWish& wish) {
@@ -191,11 +202,13 @@ Result<Lun> with_volume(const Topology& topology, const VolumeWish& wish) {
                    : fail(ErrorKind::conflict, fmt::format("{} has a volume {} already, of {} MiB",
                                                            lun.name, wish.name, same->size_mib));
     }
+    TRY(may_change_volumes(lun));
     if (!lun.has_named_volumes()) {
         TRY(name_only_disk(lun, wish));
     }
-    auto disks =
-        TRY(wish.disks.empty() ? disks_beside(topology, lun, wish.name) : disks_from(wish.disks));
+    auto disks = TRY(wish.disks.empty()
+                         ? disks_beside(topology, lun, fmt::format("{}_{}", lun.name, wish.name))
+                         : disks_from(wish.disks));
     lun.volumes.push_back({.name = wish.name,
                            .number = lun.volumes.back().number + 1,
                            .size_mib = wish.size_mib,

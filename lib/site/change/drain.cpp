@@ -142,6 +142,15 @@ std::string last_copy_on(const Topology& topology, const ClusterState& state,
             return fmt::format("the other copy of {} is not up to date; wait for the mirror",
                                lun.lun->name);
         }
+        const auto is_drained = [&](const std::string& node) {
+            return std::find(nodes.begin(), nodes.end(), node) != nodes.end();
+        };
+        const std::string& tiebreaker = lun.lun->mirror.tiebreaker;
+        if (is_drained(lun.promoted_on) && (lun.tiebreaker_missing || is_drained(tiebreaker))) {
+            return fmt::format("{} needs its tiebreaker to move: drain {} alone first, while the "
+                               "mirror runs on {}",
+                               lun.lun->name, lun.promoted_on, tiebreaker);
+        }
     }
     return {};
 }
@@ -155,7 +164,7 @@ std::vector<std::string> single_copies(const Topology& topology,
     for (const Lun& lun : topology.luns) {
         const auto& copies = lun.replicas();
         const auto left = std::find_if_not(copies.begin(), copies.end(), is_drained);
-        if (left != copies.end() && std::any_of(copies.begin(), copies.end(), is_drained)) {
+        if (std::count_if(copies.begin(), copies.end(), is_drained) + 1 == std::ssize(copies)) {
             luns_on[left->node].push_back(lun.name);
         }
     }

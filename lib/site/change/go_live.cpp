@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <tuple>
 
 namespace twinsite::site {
 
@@ -229,20 +230,34 @@ private:
         return {};
     }
 
+    /// Lower is better. A banned copy is known to lack writes, whatever its score says.
+    [[nodiscard]] auto rank(const LunEntry& lun, const CopyEntry& copy) const {
+        const bool banned = !bans_on(cib_, lun.lun->name, copy.node, true).empty();
+        const bool fit = copy.state == CopyState::good || copy.state == CopyState::alone;
+        return std::tuple(banned, !copy.running, !fit);
+    }
+
     void find_takeover(const LunEntry& lun) {
         const CopyEntry* here = nullptr;
-        const CopyEntry* dead = nullptr;
+        Names dead;
         for (const CopyEntry& copy : lun.copies) {
-            (lives(copy.node) ? here : dead) = &copy;
+            if (!lives(copy.node)) {
+                dead.push_back(copy.node);
+            } else if (here == nullptr || rank(lun, copy) < rank(lun, *here)) {
+                here = &copy;
+            }
         }
+        const bool confirmed = std::all_of(dead.begin(), dead.end(), [&](const std::string& node) {
+            return contains(plan_.dead, node);
+        });
         if (here == nullptr) {
             plan_.stays_down.push_back(lun.lun->name);
-        } else if (dead == nullptr || !contains(plan_.dead, dead->node)) {
-            return; // both copies compare themselves, or its node may live and come back
+        } else if (dead.empty() || !confirmed) {
+            return; // the copies compare themselves, or a node may live and come back
         } else if (!wish_.luns.empty() && !contains(wish_.luns, lun.lun->name)) {
             plan_.left_out.push_back(lun.lun->name);
         } else {
-            std::string text = missing_in(lun, *here, *dead);
+            std::string text = missing_in(lun, *here, dead);
             if (const Names others = bans_on(cib_, lun.lun->name, here->node, false);
                 !others.empty()) {
                 text += fmt::format(". {}, which is not ours, may keep it from being promoted: "
@@ -255,12 +270,20 @@ private:
     }
 
     /// Whose writes may be missing in a copy that is promoted now.
-    static std::string missing_in(const LunEntry& lun, const CopyEntry& copy,
-                                  const CopyEntry& dead) {
-        return fmt::format("{} on {} ({}): what {} wrote{} after the two copies lost each other is "
-                           "missing in it",
-                           lun.lun->name, copy.node, to_string(copy.state), dead.node,
-                           lun.promoted_on == dead.node ? "" : ", if it was promoted there,");
+    static std::string missing_in(const LunEntry& lun, const CopyEntry& copy, const Names& dead) {
+        std::string text = fmt::format(
+            "{} on {} ({}): what {} wrote{} after the {}copies lost each other is missing in it",
+            lun.lun->name, copy.node, to_string(copy.state), join(dead, " or "),
+            contains(dead, lun.promoted_on) ? "" : ", if it was promoted there,",
+            lun.copies.size() > 2 ? "" : "two ");
+        for (const CopyEntry& third : lun.copies) {
+            if (third.node != copy.node && !contains(dead, third.node)) {
+                text += fmt::format(". The copy on {} may be newer unless \"drbdadm status {}\" "
+                                    "shows the two connected",
+                                    third.node, lun.lun->name);
+            }
+        }
+        return text;
     }
 
     /// With quorum Pacemaker fences and takes over without an operator.

@@ -178,6 +178,12 @@ std::string command_elsewhere(const Case& it, std::string_view when) {
                        it.keep.empty() ? "" : " --keep " + it.keep, when);
 }
 
+/// To drbdadm. The connection to a tiebreaker has no part in a split brain.
+std::string connection(const Case& it) {
+    return it.lun.mirror.tiebreaker.empty() ? it.lun.name
+                                            : fmt::format("{}:{}", it.lun.name, it.there.node);
+}
+
 void keep_this(const Case& it, Resolution& out) {
     if (!it.facts.up_to_date) {
         out.verdict = Verdict::refuse;
@@ -191,7 +197,7 @@ void keep_this(const Case& it, Resolution& out) {
                                  : "an operator chose it";
     out.losses = {loss(it, it.there)};
     if (it.facts.refuses_peer) {
-        out.commands = {{"drbdadm", "connect", it.lun.name}};
+        out.commands = {{"drbdadm", "connect", connection(it)}};
     } else {
         out.reason += "; it waits for the other already";
     }
@@ -237,9 +243,9 @@ void discard_this(const Case& it, Resolution& out) {
     out.losses = {loss(it, it.here)};
     // What stands alone has no connection that could be ended: DRBD 8.4 calls that an error.
     if (!it.facts.refuses_peer) {
-        out.commands.push_back({"drbdadm", "disconnect", it.lun.name});
+        out.commands.push_back({"drbdadm", "disconnect", connection(it)});
     }
-    out.commands.push_back({"drbdadm", "connect", "--discard-my-data", it.lun.name});
+    out.commands.push_back({"drbdadm", "connect", "--discard-my-data", connection(it)});
     out.elsewhere = {command_elsewhere(it, "afterwards")};
 }
 
@@ -288,6 +294,11 @@ Resolution resolve(const Topology& topology, const Lun& lun, const std::string& 
     }
     // Until the copies are together again a ban may be part of the repair.
     out.steps.clear();
+    if (lun.replicas().size() > 2) {
+        out.verdict = Verdict::refuse;
+        out.reason = "a split between three copies is resolved by hand: see docs/admin/drbd-9.md";
+        return out;
+    }
     std::string other;
     for (const Replica& replica : lun.replicas()) {
         other = replica.node != node ? replica.node : other;
@@ -296,6 +307,11 @@ Resolution resolve(const Topology& topology, const Lun& lun, const std::string& 
            facts, keep},
           out);
     if (!out.commands.empty()) {
+        if (!lun.mirror.tiebreaker.empty()) {
+            out.steps.push_back(fmt::format("if the link to {} stays StandAlone: drbdadm adjust {} "
+                                            "  (on the side that shows it)",
+                                            lun.mirror.tiebreaker, lun.name));
+        }
         for (const std::string& ban : facts.bans) {
             out.steps.push_back(
                 fmt::format("when both copies are up to date: pcs constraint delete {}", ban));

@@ -52,7 +52,8 @@ std::vector<Finding> check_bans(const Topology& topology, const Xml& cib,
 std::vector<Finding> check_cluster(const Topology& topology, const Xml& cib,
                                    const ClusterState& state) {
     std::vector<Finding> all = check_configuration(topology, cib);
-    for (auto part : {check_bans(topology, cib, state), check_state(topology, state)}) {
+    for (auto part : {check_bans(topology, cib, state), check_state(topology, state),
+                      check_mixed_drbd(topology, state)}) {
         std::move(part.begin(), part.end(), std::back_inserter(all));
     }
     return all;

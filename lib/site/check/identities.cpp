@@ -108,6 +108,13 @@ void check_storage(const Topology& topology, std::vector<Finding>& findings) {
                 fmt::format("{} on {}", lun.mirror.port, replica.node),
                 fmt::format("{}/nodes/{}", lun.place_of(lun.volumes.front()), replica.node));
         }
+        if (const std::string& node = lun.mirror.tiebreaker; !node.empty()) {
+            const std::string at = path + "/mirror/tiebreaker";
+            ports.claim(fmt::format("{} on {}", lun.mirror.port, node), at);
+            for (const Volume& volume : lun.volumes) {
+                devices.claim(fmt::format("{} on {}", volume.device, node), at);
+            }
+        }
     }
 }
 

@@ -26,9 +26,10 @@ void check_mirrors(const Topology& topology, std::vector<Finding>& findings) {
         }
         if (sites.size() < 2) {
             findings.push_back({"mirror-not-across-sites", Severity::error, path,
-                                fmt::format("both copies of {} are in {}: the loss of that site "
+                                fmt::format("{} copies of {} are in {}: the loss of that site "
                                             "loses the data",
-                                            lun.name, sites.empty() ? "?" : *sites.begin()),
+                                            lun.replicas().size() > 2 ? "all" : "both", lun.name,
+                                            sites.empty() ? "?" : *sites.begin()),
                                 "Name one storage node of each site."});
         }
         if (!sites.contains(lun.home)) {
@@ -45,6 +46,21 @@ void check_mirrors(const Topology& topology, std::vector<Finding>& findings) {
                              "with protocol {}",
                              lun.name, lun.mirror.protocol),
                  "Use protocol \"C\", or give the LUN a target and an address."});
+        }
+    }
+}
+
+void check_tiebreakers(const Topology& topology, std::vector<Finding>& findings) {
+    for (const Lun& lun : topology.luns) {
+        const Node* node = topology.node(lun.mirror.tiebreaker);
+        if (node != nullptr && node->site == lun.home) {
+            findings.push_back(
+                {"tiebreaker-at-home", Severity::warning,
+                 fmt::format("/luns/{}/mirror/tiebreaker", lun.name),
+                 fmt::format("the tiebreaker of {} is in its home {}: if that site is lost, the "
+                             "other copy has no DRBD quorum and waits for \"twinsite go-live\"",
+                             lun.name, lun.home),
+                 "Name a node of the other site."});
         }
     }
 }
@@ -210,6 +226,7 @@ std::vector<Finding> check_placement(const Topology& topology) {
     std::vector<Finding> findings;
     check_power(topology, findings);
     check_mirrors(topology, findings);
+    check_tiebreakers(topology, findings);
     check_purity(topology, findings);
     check_policy(topology, findings);
     return findings;

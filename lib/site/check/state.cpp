@@ -123,6 +123,14 @@ void check_mirror(const LunEntry& lun, const ClusterState& state, std::vector<Fi
                                         name)});
         return;
     }
+    if (lun.tiebreaker_missing) {
+        findings.push_back(
+            {"tiebreaker-missing", Severity::warning, mirror_id(name),
+             fmt::format("the tiebreaker of {} does not run on {}: if the promoted copy is lost "
+                         "now, the other one waits for \"twinsite go-live\"",
+                         name, lun.lun->mirror.tiebreaker),
+             "Bring that node back; \"crm_mon -1\" shows whether its start failed."});
+    }
     for (const CopyEntry& copy : lun.copies) {
         const bool good = copy.state == CopyState::good && copy.running;
         if (good) {
@@ -187,7 +195,7 @@ std::vector<Finding> check_drbd_version(const Topology& topology, const std::str
     const std::string_view loaded = major >= 9 ? "9" : "8.4";
     std::vector<Finding> findings;
     for (const Lun& lun : topology.luns) {
-        if (lun.has_replica_on(node) && lun.mirror.drbd != loaded) {
+        if (lun.has_member(node) && lun.mirror.drbd != loaded) {
             findings.push_back(
                 {"drbd-version-mismatch", Severity::error, mirror_id(lun.name),
                  fmt::format("{} runs DRBD {}, and the topology's file for {} is written for {}",

@@ -58,6 +58,9 @@ public:
     void value(std::string_view /*key*/, const Disks& /*in DRBD's files*/, const Field& /*field*/) {
     }
 
+    void value(std::string_view /*key*/, const Paths& /*in DRBD's files*/, const Field& /*field*/) {
+    }
+
 private:
     Item& item_;
 };
@@ -103,7 +106,7 @@ public:
         // Bans that say where the copies are, are said by now.
         for (Preference* each : kept_away) {
             each->placed =
-                each->placed || (!lun_.replicas().empty() && !lun_.has_replica_on(each->node));
+                each->placed || (!lun_.replicas().empty() && !lun_.has_member(each->node));
         }
     }
 
@@ -177,14 +180,39 @@ private:
         return found == nodes.end() ? nullptr : &*found;
     }
 
+    /// As twinsite would write it. Any other would need new metadata, or another node.
+    [[nodiscard]] bool is_third(const DrbdHost& host) const {
+        const std::string protocol = drbd_->option("net protocol");
+        const auto others =
+            std::count_if(drbd_->hosts.begin(), drbd_->hosts.end(), [&](const DrbdHost& each) {
+                return each.has_copy() && each.node_id != 2 && node_of(each) != node_of(host);
+            });
+        return drbd_->hosts.size() == 3 && others == 2 && host.node_id == 2 &&
+               node_of(host) != nullptr && !item_.is_promoted_twice() &&
+               (protocol.empty() || protocol == "C");
+    }
+
+    void tiebreaker(const DrbdHost& host) {
+        lun_.mirror.tiebreaker = node_of(host)->name;
+        storage_address(lun_.mirror.tiebreaker, host.address);
+        for (Preference& each : work_.preferences) {
+            each.placed =
+                each.placed || (each.resource == item_.clone && each.promoted &&
+                                each.score == -infinity && each.node == lun_.mirror.tiebreaker);
+        }
+    }
+
     void from_files() {
         std::vector<const DrbdHost*> copies;
         for (const DrbdHost& host : drbd_->hosts) {
             if (host.has_copy()) {
                 copies.push_back(&host);
+            } else if (is_third(host)) {
+                tiebreaker(host);
             } else {
                 work_.means_less(subject(),
-                                 "a member without a copy (disk none) has no place in a LUN",
+                                 "a member without a copy (disk none) is kept only as the "
+                                 "tiebreaker of two copies: a node of the cluster, with node-id 2",
                                  "The witness and fencing take its part: docs/admin/isolation.md.");
             }
         }
@@ -197,13 +225,15 @@ private:
         lun_.mirror.resync_mib = resync_rate().value_or(lun_.mirror.resync_mib);
         lun_.mirror.al_extents =
             parse_integer(drbd_->option("disk al-extents"), 67, 6433).value_or(0);
-        if (copies.size() != 2) {
+        const auto third = std::stable_partition(
+            copies.begin(), copies.end(), [&](const DrbdHost* host) { return !is_third(*host); });
+        if (third - copies.begin() != 2) {
             lun_.mirror.port = copies.empty() ? 0 : copies.front()->port;
-            work_.not_known(
-                fmt::format("/luns/{}/mirror/nodes", lun_.name),
-                fmt::format("DRBD keeps {} cop{} of it; a LUN has two, one in each site",
-                            copies.size(), copies.size() == 1 ? "y" : "ies"),
-                "Name the two, and take the others out of DRBD's file.");
+            work_.not_known(fmt::format("/luns/{}/mirror/nodes", lun_.name),
+                            fmt::format("DRBD keeps {} cop{} of it; a LUN has one in each site, "
+                                        "and perhaps a third with node-id 2",
+                                        copies.size(), copies.size() == 1 ? "y" : "ies"),
+                            "Name the two, and take the others out of DRBD's file.");
             return;
         }
         for (const DrbdHost* host : copies) {
@@ -259,7 +289,7 @@ private:
             const auto& sites = work_.topology.sites;
             const auto site =
                 node == nullptr ? sites.end() : std::find(sites.begin(), sites.end(), node->site);
-            if (host->node_id != DrbdHost::no_id && site != sites.end() &&
+            if (host->node_id != DrbdHost::no_id && site != sites.end() && !is_third(*host) &&
                 host->node_id != site - sites.begin()) {
                 return work_.in_the_way(
                     subject(),

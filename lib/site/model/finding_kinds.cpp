@@ -71,6 +71,10 @@ constexpr auto kinds = std::to_array<FindingKind>({
     {"mirror-home-has-no-replica", file, "A LUN has no copy in its home site",
      "Its mirror can only be promoted away from home.",
      "Name a node of the home site under \"mirror\", or change \"home\"."},
+    {"tiebreaker-at-home", file, "A LUN's tiebreaker is in its home site",
+     "The loss of that site leaves the other copy without DRBD's quorum, so it is not promoted "
+     "without an operator.",
+     "Name a node of the other site as \"tiebreaker\"."},
     {"vm-disk-not-on-lun", file, "A disk of a VM is on none of its LUNs",
      "The disk is in its host's file system, on a LUN that the topology does not give the VM, or "
      "on a LUN's device beside its target. Other hosts do not find it, or find old data.",
@@ -198,6 +202,10 @@ constexpr auto kinds = std::to_array<FindingKind>({
     {"mirror-degraded", cluster, "A LUN has one good copy only",
      "The other copy is missing, stale, or being brought up to date.",
      "Do not switch off the site with the good copy. \"drbdadm status LUN\" shows what is wrong."},
+    {"tiebreaker-missing", cluster, "A LUN's tiebreaker does not run",
+     "If the promoted copy is lost now, the other one has no DRBD quorum and waits for an "
+     "operator.",
+     "Bring its node back. It needs DRBD 9 and the mirror's file."},
     {"mirror-split-brain", cluster, "Both copies of a LUN were written",
      "Each has writes that the other lacks, and DRBD no longer connects them.",
      "Run \"twinsite resolve LUN\": it shows which copy survives and what would be lost."},
@@ -220,6 +228,22 @@ constexpr auto kinds = std::to_array<FindingKind>({
      "there.",
      "Write the version into the LUN's \"mirror\" (\"drbd\": \"9\"), render the file anew, or "
      "finish the upgrade of the node."},
+    {"drbd-versions-mixed", cluster, "One copy runs on DRBD 9, another does not",
+     "An upgrade is half done. A mirror that has just started also looks like this until its first "
+     "monitor.",
+     "Upgrade the other node as soon as all copies are up to date."},
+    {"drbd-file-unusable", cluster, "DRBD 9 cannot use a mirror's file",
+     "The file is missing or written for 8.4, or the tools are too old for the module.",
+     "Install drbd-utils 9, and what \"twinsite render --format drbd\" writes for version 9."},
+    {"drbd-metadata-not-converted", cluster, "A disk still has the metadata of DRBD 8.4",
+     "DRBD 9 does not attach it, so the mirror cannot start on this node.",
+     "Run \"drbdadm create-md LUN\" in a terminal, and go on only if it offers to convert them. "
+     "Never use --force."},
+    {"drbd-members-differ", cluster,
+     "A mirror runs with other nodes or node ids than the topology says",
+     "Node ids follow from the order of sites and copies. They are stored in the metadata, and "
+     "DRBD does not attach a disk under another one.",
+     "Restore the mirror's nodes in the topology, and their order."},
     {"cluster-policy-mismatch", cluster,
      "The cluster does not run as the isolation policy needs it",
      "A property of Pacemaker or an option of Corosync differs from what the topology renders. The "

@@ -39,6 +39,21 @@ bool Lun::has_replica_on(std::string_view node) const {
                        [node](const Replica& replica) { return replica.node == node; });
 }
 
+std::vector<std::string> Lun::members() const {
+    std::vector<std::string> all;
+    for (const Replica& replica : replicas()) {
+        all.push_back(replica.node);
+    }
+    if (!mirror.tiebreaker.empty()) {
+        all.push_back(mirror.tiebreaker);
+    }
+    return all;
+}
+
+bool Lun::has_member(std::string_view node) const {
+    return has_replica_on(node) || (!node.empty() && node == mirror.tiebreaker);
+}
+
 std::vector<Address> Lun::addresses() const {
     std::vector<Address> all{address, second_address};
     std::erase_if(all, [](const Address& each) { return each.ip.empty(); });
@@ -75,6 +90,20 @@ const Node* Topology::node(std::string_view name) const {
 
 const Pdu* Topology::pdu(std::string_view name) const {
     return find_named(pdus, name);
+}
+
+int Topology::drbd_node_id(const Lun& lun, std::string_view member) const {
+    for (std::size_t nth = 0; nth < sites.size(); ++nth) {
+        const auto first =
+            std::find_if(lun.replicas().begin(), lun.replicas().end(), [&](const Replica& replica) {
+                const Node* holder = node(replica.node);
+                return holder != nullptr && holder->site == sites[nth];
+            });
+        if (first != lun.replicas().end() && first->node == member) {
+            return static_cast<int>(nth);
+        }
+    }
+    return 2;
 }
 
 std::string_view to_string(Isolation isolation) {

@@ -61,13 +61,20 @@ private:
 
     /// "rz1 -> rz2" for a copy at FROM that the other cannot follow.
     std::string direction(const Lun& lun, std::string_view from) const {
+        std::vector<std::string> behind;
         for (const Replica& replica : lun.replicas()) {
             if (replica.node != from &&
                 (!copy_works(replica) || !partitions_.together(from, replica.node))) {
-                return fmt::format("{} -> {}", site_of_.at(from), site_of_.at(replica.node));
+                behind.push_back(replica.node);
             }
         }
-        return "in sync";
+        if (behind.empty()) {
+            return "in sync";
+        }
+        // Of three copies two share a site.
+        return lun.replicas().size() > 2
+                   ? fmt::format("{} -> {}", from, join(behind, ", "))
+                   : fmt::format("{} -> {}", site_of_.at(from), site_of_.at(behind.front()));
     }
 
     /// Whether a promoted copy goes on when it cannot reach its peer: the peer is known to be out
@@ -80,63 +87,113 @@ private:
                partitions_.holds_half(mine.node);
     }
 
+    /// Those at home first: the first one is promoted while nothing fails.
+    [[nodiscard]] std::vector<Replica> by_preference(const Lun& lun) const {
+        std::vector<Replica> copies = lun.replicas();
+        const auto away =
+            std::stable_partition(copies.begin(), copies.end(), [&](const Replica& each) {
+                return site_of_.at(each.node) == lun.home;
+            });
+        if (away == copies.begin() && !copies.empty()) { // no copy at home: check says so
+            return {copies.back()};
+        }
+        return copies;
+    }
+
+    /// With a tiebreaker, DRBD promotes no copy that has lost both other members, unless an
+    /// operator forces it.
+    [[nodiscard]] bool has_drbd_quorum(const Lun& lun, const Replica& mine) const {
+        const auto members = lun.members();
+        return lun.mirror.tiebreaker.empty() ||
+               std::any_of(members.begin(), members.end(), [&](const std::string& other) {
+                   const bool forced = lun.has_replica_on(other) &&
+                                       failure_.confirmed_dead.contains(site_of_.at(other));
+                   return other != mine.node && (forced || partitions_.together(mine.node, other));
+               });
+    }
+
+    /// Why the working copy MINE is not promoted; "" when it may be.
+    [[nodiscard]] std::string obstacle(const Lun& lun, const Replica& mine) const {
+        if (!partitions_.quorate(mine.node)) {
+            return "the side with the other copy has no quorum";
+        }
+        for (const Replica& peer : lun.replicas()) {
+            if (partitions_.standing(mine.node, peer.node) == Standing::unproven) {
+                return fmt::format("{} is not proven dead", peer.node);
+            }
+        }
+        return has_drbd_quorum(lun, mine)
+                   ? ""
+                   : fmt::format("{} has lost the tiebreaker too, and with it DRBD's quorum",
+                                 mine.node);
+    }
+
     LunOutcome place_lun(const Lun& lun) {
         LunOutcome out;
         out.lun = lun.name;
-        const Replica* home = nullptr;
-        const Replica* away = nullptr;
-        for (const Replica& replica : lun.replicas()) {
-            (site_of_.at(replica.node) == lun.home && home == nullptr ? home : away) = &replica;
-        }
-        if (home == nullptr) { // no copy at home: check says so
-            home = away;
-        }
-        if (home != nullptr && copy_works(*home) && away != nullptr && away != home &&
-            !writes_alone(*home, *away)) {
-            out.fate = LunFate::stands;
-            out.stands_on = {home->node};
-            out.divergence = "in sync";
-            out.reason = fmt::format("the side of {} has less than half of the votes: the other "
-                                     "may take over",
-                                     home->node);
-            outcome_.needs_go_live = true;
-            return out;
-        }
-        if (home != nullptr && copy_works(*home)) {
-            out.promoted_on = {home->node};
-            out.divergence = direction(lun, home->node);
-            if (away != nullptr && away != home && copy_works(*away) &&
-                partitions_.quorate(away->node) &&
-                partitions_.standing(away->node, home->node) == Standing::proven_dead) {
-                out.promoted_on.push_back(away->node);
-                out.divergence = "conflict";
-                out.reason = fmt::format("{} was declared dead, but lives", home->node);
-            }
-            return out;
-        }
-        out.fate = LunFate::down;
         out.divergence = "in sync";
-        if (away == nullptr || away == home || !copy_works(*away)) {
-            out.reason = "no copy is left";
-            return out;
+        const std::vector<Replica> copies = by_preference(lun);
+        if (copies.size() > 2 && site_of_.at(copies[1].node) == lun.home) {
+            outcome_.remarks.push_back(fmt::format(
+                "{} has two copies at home; this assumes that the one on {} is promoted.", lun.name,
+                copies.front().node));
         }
-        if (!partitions_.quorate(away->node)) {
-            out.reason = "the side with the other copy has no quorum";
-            outcome_.needs_go_live = true;
-            return out;
+        if (!copies.empty() && copy_works(copies.front())) {
+            go_on(lun, copies, out);
+        } else {
+            take_over(lun, copies, out);
         }
-        if (partitions_.standing(away->node, home->node) == Standing::unproven) {
-            out.reason = fmt::format("{} is not proven dead", home->node);
-            outcome_.needs_go_live = true;
-            return out;
-        }
-        out.fate = LunFate::moves;
-        out.promoted_on = {away->node};
-        out.divergence = direction(lun, away->node);
-        out.reason = partitions_.alive(home->node)
-                         ? fmt::format("the storage of {} failed", home->node)
-                         : fmt::format("{} is dead", home->node);
         return out;
+    }
+
+    /// The promoted copy, the first of COPIES, has survived.
+    void go_on(const Lun& lun, const std::vector<Replica>& copies, LunOutcome& out) {
+        const Replica& home = copies.front();
+        if (!std::all_of(copies.begin() + 1, copies.end(),
+                         [&](const Replica& peer) { return writes_alone(home, peer); })) {
+            out.fate = LunFate::stands;
+            out.stands_on = {home.node};
+            out.reason = fmt::format(
+                "the side of {} has less than half of the votes: the other may take over",
+                home.node);
+            outcome_.needs_go_live = true;
+            return;
+        }
+        out.promoted_on = {home.node};
+        out.divergence = direction(lun, home.node);
+        const auto rival = std::find_if(copies.begin() + 1, copies.end(), [&](const Replica& each) {
+            return copy_works(each) && obstacle(lun, each).empty() &&
+                   partitions_.standing(each.node, home.node) == Standing::proven_dead;
+        });
+        if (rival != copies.end()) {
+            out.promoted_on.push_back(rival->node);
+            out.divergence = "conflict";
+            out.reason = fmt::format("{} was declared dead, but lives", home.node);
+        }
+    }
+
+    /// It has not.
+    void take_over(const Lun& lun, const std::vector<Replica>& copies, LunOutcome& out) {
+        out.fate = LunFate::down;
+        out.reason = "no copy is left";
+        bool waits = false;
+        for (const Replica& copy : copies) {
+            if (!copy_works(copy)) {
+                continue;
+            }
+            out.reason = obstacle(lun, copy);
+            waits = !out.reason.empty();
+            if (!waits) {
+                const std::string& home = copies.front().node;
+                out.fate = LunFate::moves;
+                out.promoted_on = {copy.node};
+                out.divergence = direction(lun, copy.node);
+                out.reason = partitions_.alive(home) ? fmt::format("the storage of {} failed", home)
+                                                     : fmt::format("{} is dead", home);
+                break;
+            }
+        }
+        outcome_.needs_go_live = outcome_.needs_go_live || waits;
     }
 
     /// Both copies are promoted. A side that has lost the other writes on only when it keeps the

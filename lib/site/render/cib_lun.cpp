@@ -36,7 +36,7 @@ Xml mirror_clone(const Lun& lun) {
               {{"promotable", "true"},
                {"promoted-max", lun.converged() ? "2" : "1"},
                {"promoted-node-max", "1"},
-               {"clone-max", "2"},
+               {"clone-max", lun.members().size() > 2 ? "3" : "2"},
                {"clone-node-max", "1"},
                {"notify", "true"},
                {"interleave", "true"},
@@ -130,7 +130,7 @@ Xml lun_group(const Lun& lun, const Scores& scores) {
     return group;
 }
 
-/// Only on the two nodes that hold the data.
+/// Only on the nodes that hold the data, and on the tiebreaker.
 Xml replicas_only(const Lun& lun) {
     const std::string id =
         fmt::format("{}replicas-{}", constraint_prefix, mirror_clone_id(lun.name));
@@ -138,17 +138,36 @@ Xml replicas_only(const Lun& lun) {
              {{"id", fmt::format("{}-rule", id)}, {"boolean-op", "and"}, {"score", "-INFINITY"}},
              {}};
     std::size_t nth = 0;
-    for (const Replica& replica : lun.replicas()) {
-        rule.add({"expression",
-                  {{"id", fmt::format("{}-rule-expr{}", id, nth == 0 ? "" : "-1")},
-                   {"attribute", "#uname"},
-                   {"operation", "ne"},
-                   {"value", replica.node}},
-                  {}});
+    for (const std::string& member : lun.members()) {
+        rule.add(
+            {"expression",
+             {{"id", fmt::format("{}-rule-expr{}", id, nth == 0 ? "" : fmt::format("-{}", nth))},
+              {"attribute", "#uname"},
+              {"operation", "ne"},
+              {"value", member}},
+             {}});
         ++nth;
     }
     Xml constraint{"rsc_location", {{"id", id}, {"rsc", mirror_clone_id(lun.name)}}, {}};
     constraint.add(std::move(rule));
+    return constraint;
+}
+
+/// Its agent says so too, but until it has, the preference for home would be enough to promote it.
+Xml tiebreaker_unpromoted(const Lun& lun) {
+    const std::string clone = mirror_clone_id(lun.name);
+    const std::string id = fmt::format("{}tiebreaker-{}", constraint_prefix, clone);
+    Xml constraint{"rsc_location", {{"id", id}, {"rsc", clone}}, {}};
+    Xml& rule = constraint.add(
+        {"rule",
+         {{"id", fmt::format("{}-rule", id)}, {"role", "Promoted"}, {"score", "-INFINITY"}},
+         {}});
+    rule.add({"expression",
+              {{"id", fmt::format("{}-rule-expr", id)},
+               {"attribute", "#uname"},
+               {"operation", "eq"},
+               {"value", lun.mirror.tiebreaker}},
+              {}});
     return constraint;
 }
 
@@ -175,6 +194,9 @@ void add_lun(const Topology& topology, const Lun& lun, const Scores& scores, Sec
              Section& constraints) {
     resources.add(mirror_clone(lun));
     constraints.add(replicas_only(lun));
+    if (!lun.mirror.tiebreaker.empty()) {
+        constraints.add(tiebreaker_unpromoted(lun));
+    }
     if (lun.converged()) {
         return; // promoted on both nodes: nothing to place, nothing to serve
     }

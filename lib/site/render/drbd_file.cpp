@@ -5,32 +5,31 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <map>
 #include <set>
 
 namespace twinsite::site {
 
 namespace {
 
-using Pair = std::set<std::string_view>;
+using Members = std::set<std::string>;
 
 constexpr const char* fencing = "        fencing resource-and-stonith;\n";
 
-std::string endpoint(const Node& node, std::int64_t port) {
-    const std::string& address =
-        node.storage_address.empty() ? node.cluster_addresses.front() : node.storage_address;
+const std::string& storage_address(const Node& node) {
+    return node.storage_address.empty() ? node.cluster_addresses.front() : node.storage_address;
+}
+
+std::string endpoint(const std::string& address, std::int64_t port) {
     if (address.find(':') != std::string::npos) {
         return fmt::format("ipv6 [{}]:{}", address, port);
     }
     return fmt::format("{}:{}", address, port);
 }
 
-/// The two nodes between which a LUN is resynced.
-Pair pair_of(const Lun& lun) {
-    Pair nodes;
-    for (const Replica& replica : lun.replicas()) {
-        nodes.insert(replica.node);
-    }
-    return nodes;
+Members members_of(const Lun& lun) {
+    const auto nodes = lun.members();
+    return {nodes.begin(), nodes.end()};
 }
 
 /// Whose resync a volume of LUN waits for, as "        resync-after RESOURCE/VOLUME;"; "" for the
@@ -40,7 +39,7 @@ std::string resync_after(const Topology& topology, const Lun& lun, const Volume&
     std::int64_t highest = -1;
     std::string before;
     for (const Lun& other : topology.luns) {
-        if (pair_of(other) != pair_of(lun)) {
+        if (members_of(other) != members_of(lun)) {
             continue;
         }
         for (const Volume& each : other.volumes) {
@@ -57,12 +56,16 @@ std::string resync_after(const Topology& topology, const Lun& lun, const Volume&
 
 /// One disk after the other between the same two nodes; between others at the same time.
 std::int64_t share_of_wire(const Topology& topology, const Lun& lun) {
-    std::set<Pair> pairs;
+    std::map<Members, std::int64_t> resyncs;
     for (const Lun& each : topology.luns) {
-        pairs.insert(pair_of(each));
+        std::int64_t& at_once = resyncs[members_of(each)];
+        at_once = std::max<std::int64_t>(at_once, each.replicas().size() > 2 ? 2 : 1);
     }
-    return std::max<std::int64_t>(1, lun.mirror.resync_mib /
-                                         std::max<std::int64_t>(1, std::ssize(pairs)));
+    std::int64_t all = 0;
+    for (const auto& [members, at_once] : resyncs) {
+        all += at_once;
+    }
+    return std::max<std::int64_t>(1, lun.mirror.resync_mib / std::max<std::int64_t>(1, all));
 }
 
 bool is_nine(const Lun& lun) {
@@ -70,18 +73,15 @@ bool is_nine(const Lun& lun) {
 }
 
 /// Who opens the device must not promote this copy past the cluster; the answer to a lost peer is
-/// the fence handler's, not DRBD's quorum.
-std::string options_section() {
-    return "    options {\n"
-           "        auto-promote no;\n"
-           "        quorum off;\n"
-           "    }\n";
-}
-
-/// A copy keeps the number of its site: it stands in the metadata.
-std::string node_id(const Topology& topology, const Node& node) {
-    const auto site = std::find(topology.sites.begin(), topology.sites.end(), node.site);
-    return fmt::format("        node-id {};\n", site - topology.sites.begin());
+/// the fence handler's. DRBD's quorum comes on top of that only with a tiebreaker (decision 0085).
+std::string options_section(const Lun& lun) {
+    return fmt::format("    options {{\n"
+                       "        auto-promote no;\n"
+                       "{}"
+                       "    }}\n",
+                       lun.mirror.tiebreaker.empty() ? "        quorum off;\n"
+                                                     : "        quorum majority;\n"
+                                                       "        on-no-quorum suspend-io;\n");
 }
 
 /// The wire carries corosync and iSCSI too. So a resync keeps little data under way
@@ -122,21 +122,71 @@ std::string volume_section(const Topology& topology, const Lun& lun, const Volum
                                      : fmt::format("        disk {{\n    {}        }}\n", after));
 }
 
-/// The disks of one of the two nodes.
+/// The disks of one member.
 std::string disks_on(const Lun& lun, std::string_view node) {
     std::string out;
     for (const Volume& volume : lun.volumes) {
-        for (const Replica& replica : volume.replicas) {
-            if (replica.node != node) {
-                continue;
-            }
-            out += lun.has_named_volumes() ? fmt::format("        volume {} {{\n"
-                                                         "            disk {};\n"
-                                                         "        }}\n",
-                                                         volume.number, replica.disk)
-                                           : fmt::format("        device {};\n"
-                                                         "        disk {};\n",
-                                                         volume.device, replica.disk);
+        const auto copy = std::find_if(volume.replicas.begin(), volume.replicas.end(),
+                                       [&](const Replica& each) { return each.node == node; });
+        const std::string disk = copy == volume.replicas.end() ? "none" : copy->disk;
+        out += lun.has_named_volumes() ? fmt::format("        volume {} {{\n"
+                                                     "            disk {};\n"
+                                                     "        }}\n",
+                                                     volume.number, disk)
+                                       : fmt::format("        device {};\n"
+                                                     "        disk {};\n",
+                                                     volume.device, disk);
+    }
+    return out;
+}
+
+std::string host_section(const Topology& topology, const Lun& lun, const Node& node) {
+    std::string out = fmt::format("    on {} {{\n", node.name);
+    if (is_nine(lun)) {
+        out += fmt::format("        node-id {};\n", topology.drbd_node_id(lun, node.name));
+    }
+    out += disks_on(lun, node.name);
+    if (lun.mirror.paths.empty()) {
+        out +=
+            fmt::format("        address {};\n", endpoint(storage_address(node), lun.mirror.port));
+    }
+    if (!lun.has_named_volumes() && lun.has_replica_on(node.name)) {
+        out += "        meta-disk internal;\n";
+    }
+    return out + "    }\n";
+}
+
+/// A tiebreaker has nothing that could go stale, so no write waits for its fencing.
+std::string connection_section(const Lun& lun, const Node& one, const Node& other) {
+    const auto host = [&](const Node& node, const std::string& address) {
+        return fmt::format("        host {} address {};\n", node.name,
+                           endpoint(address, lun.mirror.port));
+    };
+    std::string out = "    connection {\n";
+    if (lun.mirror.paths.empty()) {
+        out += host(one, storage_address(one)) + host(other, storage_address(other));
+    }
+    for (const MirrorPath& path : lun.mirror.paths) {
+        out += fmt::format("        path {{\n    {}    {}        }}\n",
+                           host(one, path.at(one.name)), host(other, path.at(other.name)));
+    }
+    if (!lun.has_replica_on(one.name) || !lun.has_replica_on(other.name)) {
+        out += "        net {\n"
+               "            fencing dont-care;\n"
+               "        }\n";
+    }
+    return out + "    }\n";
+}
+
+/// Two hosts with one address each are connected without a word.
+std::string connection_sections(const Lun& lun, const std::vector<const Node*>& nodes) {
+    std::string out;
+    if (nodes.size() <= 2 && lun.mirror.paths.empty()) {
+        return out;
+    }
+    for (std::size_t one = 0; one < nodes.size(); ++one) {
+        for (std::size_t other = one + 1; other < nodes.size(); ++other) {
+            out += connection_section(lun, *nodes[one], *nodes[other]);
         }
     }
     return out;
@@ -197,26 +247,19 @@ std::string render_drbd_resource(const Topology& topology, const Lun& lun,
                                   "twinsite render; change the topology instead.\n"
                                   "resource {0} {{\n",
                                   lun.name, topology.cluster);
-    out += is_nine(lun) ? options_section() : "";
+    out += is_nine(lun) ? options_section(lun) : "";
     out += net_section(lun) + disk_section(topology, lun) + handlers_section(lun, handler);
     for (const Volume& volume : lun.volumes) {
         out += lun.has_named_volumes() ? volume_section(topology, lun, volume) : "";
     }
-    for (const Replica& replica : lun.replicas()) {
-        const Node* node = topology.node(replica.node);
-        if (node == nullptr) {
-            continue; // lib/config refuses such a topology
+    std::vector<const Node*> nodes;
+    for (const std::string& member : lun.members()) {
+        if (const Node* node = topology.node(member)) { // else lib/config refuses the topology
+            nodes.push_back(node);
+            out += host_section(topology, lun, *node);
         }
-        out += fmt::format("    on {} {{\n"
-                           "{}{}"
-                           "        address {};\n"
-                           "{}"
-                           "    }}\n",
-                           replica.node, is_nine(lun) ? node_id(topology, *node) : "",
-                           disks_on(lun, replica.node), endpoint(*node, lun.mirror.port),
-                           lun.has_named_volumes() ? "" : "        meta-disk internal;\n");
     }
-    return out + "}\n";
+    return out + connection_sections(lun, nodes) + "}\n";
 }
 
 } // namespace twinsite::site

@@ -142,6 +142,12 @@ std::optional<std::int64_t> shown(std::string_view fact, const Lun& lun, const N
     return value ? std::optional(*value) : std::nullopt;
 }
 
+bool runs_on(const ResourceState* mirror, std::string_view node) {
+    return mirror != nullptr &&
+           std::any_of(mirror->running.begin(), mirror->running.end(),
+                       [&](const Instance& each) { return each.node == node; });
+}
+
 LunEntry lun_entry(const Lun& lun, const ClusterState& state, const Where& where) {
     LunEntry entry;
     entry.lun = &lun;
@@ -168,15 +174,16 @@ LunEntry lun_entry(const Lun& lun, const ClusterState& state, const Where& where
     entry.behind_kib = shown("behind", lun, state.node(entry.promoted_on));
     entry.place = where.place(entry.promoted_on, lun.home);
     for (const Replica& replica : lun.replicas()) {
-        const bool running = mirror != nullptr &&
-                             std::any_of(mirror->running.begin(), mirror->running.end(),
-                                         [&](const Instance& i) { return i.node == replica.node; });
         const NodeState* node = state.node(replica.node);
         entry.copies.push_back({.node = replica.node,
                                 .state = copy_state(lun, node),
-                                .running = running,
+                                .running = runs_on(mirror, replica.node),
                                 .pool_percent = shown("pool", lun, node)});
         entry.verified = std::max(entry.verified, shown("verified", lun, node));
+    }
+    if (const std::string& node = lun.mirror.tiebreaker; !node.empty()) {
+        entry.tiebreaker_missing =
+            !runs_on(mirror, node) || where.place(node, lun.home) == Place::unknown;
     }
     for (const ResourceState* part : {mirror, address, target}) {
         if (lun.converged() && part != mirror) {
@@ -259,6 +266,9 @@ std::string missing_in(const SiteMap& map) {
                 return fmt::format("{} on {}: {}", lun.lun->name, copy.node,
                                    copy.running ? to_string(copy.state) : "its mirror is stopped");
             }
+        }
+        if (lun.tiebreaker_missing) {
+            return fmt::format("{}: its tiebreaker does not run", lun.lun->name);
         }
         if (!lun.fault.empty()) {
             return fmt::format("{}: {}", lun.lun->name, lun.fault);

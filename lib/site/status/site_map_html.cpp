@@ -117,6 +117,11 @@ private:
                                       copies.empty() ? "" : "<br>", escape_markup(copy.node),
                                       good ? "ok" : "bad", escape_markup(to_string(copy.state)));
             }
+            if (const std::string& node = lun.lun->mirror.tiebreaker; !node.empty()) {
+                copies += fmt::format("<br>{} <span class=\"{}\">tiebreaker{}</span>",
+                                      escape_markup(node), lun.tiebreaker_missing ? "bad" : "ok",
+                                      lun.tiebreaker_missing ? ", missing" : "");
+            }
             out_ += fmt::format(
                 "<tr><td><span class=\"vm {}\">{}</span></td><td data-label=\"home:\">{}</td>"
                 "<td data-label=\"promoted:\" class=\"{}\">{}</td><td>{}</td></tr>\n",

@@ -70,6 +70,13 @@ void add_lun(const LunEntry& lun, std::vector<Row>& rows) {
                           follows ? fmt::format(", {} KiB behind", *lun.behind_kib) : ""),
               good ? Tone::good : Tone::warning}});
     }
+    if (const std::string& node = lun.lun->mirror.tiebreaker; !node.empty()) {
+        rows.push_back({{""},
+                        {""},
+                        {fmt::format("tiebreaker on {}", node)},
+                        {lun.tiebreaker_missing ? "missing" : "running",
+                         lun.tiebreaker_missing ? Tone::warning : Tone::good}});
+    }
 }
 
 Row vm_row(const VmEntry& vm) {
