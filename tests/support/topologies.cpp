@@ -57,6 +57,23 @@ std::string with_majority(std::string text) {
 std::string with_arbitration(std::string text) {
     return with_witness(std::move(text), "arbitrated", R"("etcd": ["https://192.0.2.9:2379"])");
 }
+std::string on_drbd_9(std::string text) {
+    replace_once(text, R"("sites":)", R"("drbd": "9", "sites":)");
+    return text;
+}
+
+std::string with_third_copy(std::string text) {
+    replace_once(text, R"("rz2", "roles": ["compute"])",
+                 R"("rz2", "roles": ["storage", "compute"])");
+    replace_once(text, R"("rz2-a": "/dev/ubda")", R"("rz2-a": "/dev/ubda", "rz2-b": "/dev/ubda")");
+    return on_drbd_9(std::move(text));
+}
+
+std::string with_tiebreaker(std::string text, std::string_view node) {
+    replace_once(text, R"("port": 7789)", fmt::format(R"("port": 7789, "tiebreaker": "{}")", node));
+    return on_drbd_9(std::move(text));
+}
+
 site::Topology topology_from(std::string_view text) {
     const auto loaded = config::parse_topology(text);
     EXPECT_TRUE(loaded) << loaded.error().message;

@@ -16,6 +16,11 @@ std::string example_with(std::string_view what, std::string_view with);
 std::string with_majority(std::string text);
 /// The same with "arbitrated".
 std::string with_arbitration(std::string text);
+/// TEXT with DRBD 9 as the cluster's version.
+std::string on_drbd_9(std::string text);
+/// The same, and red has a third copy on rz2-b, or its tiebreaker on NODE.
+std::string with_third_copy(std::string text);
+std::string with_tiebreaker(std::string text, std::string_view node = "rz2-b");
 /// TEXT as a topology; a test fails when it is none.
 site::Topology topology_from(std::string_view text);
 site::Topology example_topology();

@@ -98,7 +98,7 @@ const std::map<std::string, Judged> states{
     {"50-three-replicas-connected.rz2-b", {State::unpromoted, good, ""}},
     {"51-three-replicas-one-cut-off.rz1-a", {State::promoted, good, "not replicated"}},
     {"51-three-replicas-one-cut-off.rz2-a", {State::unpromoted, never, "lost its quorum"}},
-    {"51-three-replicas-one-cut-off.rz2-b", {State::unpromoted, alone, "not replicated"}},
+    {"51-three-replicas-one-cut-off.rz2-b", {State::unpromoted, good, "not replicated"}},
     {"52-three-replicas-resync.rz1-a", {State::promoted, good, ""}},
     {"52-three-replicas-resync.rz2-a", {State::unpromoted, good, ""}},
     {"52-three-replicas-resync.rz2-b", {State::unpromoted, good, ""}},
@@ -128,6 +128,17 @@ TEST(Drbd933, every_recorded_state_is_judged_as_it_should_be) {
         EXPECT_EQ(now.reason.empty(), expected->second.reason.empty()) << name << now.reason;
     }
     EXPECT_EQ(files, states.size());
+}
+
+TEST(Drbd933, the_watcher_sees_the_link_as_the_monitor_does) {
+    for (const auto& [name, expected] : states) {
+        LinkHistory link("red");
+        const std::string events = recorded(name + ".events");
+        for (const std::string_view line : lines(events)) {
+            link.take(line, {});
+        }
+        EXPECT_EQ(link.state({}) == LinkHistory::State::up, is_connected(seen_in(name))) << name;
+    }
 }
 
 TEST(Drbd933, a_tiebreaker_is_no_peer_and_its_loss_no_loss) {

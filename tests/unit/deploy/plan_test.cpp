@@ -173,5 +173,35 @@ TEST_F(Plan, services_are_those_of_the_policy) {
     EXPECT_THAT(commands(service_steps(topology, reports), "rz1-b$"), IsEmpty());
 }
 
+/// The nodes on which drbdadm is told to VERB the mirror red.
+std::vector<std::string> nodes_that(const std::string& verb, const site::Topology& topology) {
+    std::vector<std::string> nodes;
+    for (const Step& step : mirror_steps(topology, new_machines(topology), {})) {
+        if (step.program.argv == std::vector<std::string>{"drbdadm", verb, "red"}) {
+            nodes.push_back(step.node);
+        }
+    }
+    return nodes;
+}
+
+TEST(ThirdNode, is_connected_and_gets_metadata_only_for_a_copy) {
+    const auto three = testing::topology_from(testing::with_third_copy(testing::example_text()));
+    const auto two = testing::topology_from(testing::with_tiebreaker(testing::example_text()));
+    EXPECT_THAT(nodes_that("create-md", three), ::testing::ElementsAre("rz2-a", "rz2-b", "rz1-a"));
+    EXPECT_THAT(nodes_that("create-md", two), ::testing::ElementsAre("rz2-a", "rz1-a"));
+    EXPECT_THAT(nodes_that("adjust", two), ::testing::ElementsAre("rz2-a", "rz2-b", "rz1-a"));
+}
+
+TEST(ThirdNode, may_be_replaced_but_not_added_to_a_mirror_with_data) {
+    const auto three = testing::topology_from(testing::with_third_copy(testing::example_text()));
+    Reports reports = new_machines(three);
+    EXPECT_TRUE(check_third_copies(three, reports));
+    set_copies(reports, Copy::data);
+    mirror_of(reports, "rz2-b", "red").copy = Copy::not_configured;
+    EXPECT_TRUE(check_third_copies(three, reports));
+    reports.at("rz1-a").differing = {"/etc/drbd.d/red.res"};
+    EXPECT_FALSE(check_third_copies(three, reports));
+}
+
 } // namespace
 } // namespace twinsite::deploy

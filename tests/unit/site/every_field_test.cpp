@@ -259,6 +259,9 @@ protected:
             if (name == "$schema" || name == "volumes") { // what stands instead is tried by itself
                 continue;
             }
+            if (name == "tiebreaker" || name == "paths") { // need DRBD 9: drbd_9_test.cpp
+                continue;
+            }
             try_field(at, name, property);
             const Json& inner = resolved(property);
             if (inner.value("type", "") == "object" && example[at].contains(name)) {
@@ -299,6 +302,14 @@ TEST_F(EveryField, that_is_taken_out_of_the_file_is_taken_out_of_the_cluster) {
     walk(Json::json_pointer("/luns/blue/volumes/data"),
          schema.at(Json::json_pointer("/properties/luns/additionalProperties/properties/volumes"
                                       "/additionalProperties")));
+
+    for (const std::string& text : {testing::with_tiebreaker(testing::example_text()),
+                                    testing::with_third_copy(testing::example_text())}) {
+        const Topology three = testing::topology_from(text);
+        expect_no_trace(three, testing::example_topology());
+        expect_written(three);
+        expect_imported(three);
+    }
 
     Becomes table;
     Topology topology;

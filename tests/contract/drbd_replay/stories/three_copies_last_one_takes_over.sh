@@ -1,0 +1,8 @@
+# It has never seen the third copy, but it was in sync with the promoted one.
+begin three-copies rz2-b; membership 3
+cluster -f rz2-a
+enter 51; agent monitor 0; score 10000; eventually noted peer "rz1-a.*Primary"
+derive alone 51 lost=rz1-a
+derive promoted alone role=Primary
+cluster -f rz1-a; enter alone; agent monitor 0; score 1000
+on primary promoted; agent promote 0; changes drbdadm primary red
