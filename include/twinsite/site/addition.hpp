@@ -1,4 +1,4 @@
-// A new LUN or VM from a few words: the rest follows from what is there. Pure.
+// A new LUN, VM or node from a few words: the rest follows from what is there. Pure.
 #pragma once
 
 #include <twinsite/base/result.hpp>
@@ -48,5 +48,12 @@ Result<Vm> new_vm(const Topology& topology, const VmWish& wish, const Xml& domai
 
 /// Whether volumes can join and leave LUN once it has data. Error: conflict.
 Status may_change_volumes(const Lun& lun);
+
+/// ARGUMENTS as pcs takes nodes: each name is followed by like=NODE, addr=ADDRESS for each address
+/// of that one, outlet=PDU:OUTLET for each power supply, bmc=ADDRESS where that one has a BMC, and
+/// optionally memory_mib=N and cpus=N. Site, roles and the rest are that node's. Errors: as
+/// new_lun.
+Result<std::vector<Node>> new_nodes(const Topology& topology,
+                                    const std::vector<std::string>& arguments);
 
 } // namespace twinsite::site
