@@ -11,3 +11,5 @@ twinsite_library(cluster SOURCES configuration.cpp event.cpp quorum.cpp schedule
 # Pacemaker's headers are C; their habits are not ours to mend.
 get_target_property(directories PkgConfig::pacemaker_cib INTERFACE_INCLUDE_DIRECTORIES)
 target_include_directories(twinsite_cluster SYSTEM PRIVATE ${directories})
+# Its libraries add -pthread, with which GCC refuses the shared precompiled header.
+set_target_properties(twinsite_cluster PROPERTIES DISABLE_PRECOMPILE_HEADERS ON)
