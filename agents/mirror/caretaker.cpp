@@ -195,7 +195,7 @@ std::vector<std::string> LocalCaretaker::look_after(const Observation& seen, con
         facts_.show("verified", std::to_string(memory.verified), now_(), deadline);
     }
     if (is_drbd_9(seen)) {
-        facts_.show("drbd", "9", now_(), deadline);
+        facts_.show("version", "9", now_(), deadline);
     }
     if (has_several_peers(seen)) {
         lift_bans(memory, seen, deadline);
@@ -385,7 +385,7 @@ Status LocalCaretaker::prepare_promotion(const Observation& seen, bool forced,
 
 void LocalCaretaker::withdraw(const Deadline& deadline) {
     split_watch_.withdraw(deadline);
-    for (const char* fact : {"behind", "drbd", "pool", "verified"}) {
+    for (const char* fact : {"behind", "pool", "verified", "version"}) {
         facts_.withdraw(fact, deadline);
     }
 }

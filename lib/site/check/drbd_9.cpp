@@ -32,7 +32,7 @@ std::vector<Finding> check_mixed_drbd(const Topology& topology, const ClusterSta
         for (const Instance& instance : mirror->running) {
             const NodeState* node = state.node(instance.node);
             if (node != nullptr && node->online && !node->unclean) {
-                (node->attributes.contains("mirror-drbd-" + lun.name) ? nine : others)
+                (node->attributes.contains("mirror-version-" + lun.name) ? nine : others)
                     .push_back(node->name);
             }
         }

@@ -184,7 +184,7 @@ TEST(Drbd9, each_step_of_an_upgrade_has_its_finding) {
     EXPECT_THAT(found({.old_metadata = {"/dev/sdb"}}), HasSubstr("drbd-metadata-not-converted"));
     ClusterState state = running(topology);
     EXPECT_EQ(told(check_mixed_drbd(topology, state)), "");
-    state.nodes.front().attributes["mirror-drbd-red"] = "9";
+    state.nodes.front().attributes["mirror-version-red"] = "9";
     EXPECT_THAT(told(check_mixed_drbd(topology, state)), HasSubstr("drbd-versions-mixed"));
 }
 

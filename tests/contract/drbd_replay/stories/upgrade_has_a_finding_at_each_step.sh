@@ -11,7 +11,7 @@ begin two-copies rz2-a
 check_live; not said drbd-version-mismatch; not said drbd-file-unusable; said drbd-metadata-not-converted
 metadata v09 1; said "convert to v09"
 check_live; not said drbd-metadata-not-converted
-crm_attribute -N rz2-a -n mirror-drbd-red -l reboot -v 9
+crm_attribute -N rz2-a -n mirror-version-red -l reboot -v 9
 check_live; said drbd-versions-mixed
-crm_attribute -N rz1-a -n mirror-drbd-red -l reboot -v 9
+crm_attribute -N rz1-a -n mirror-version-red -l reboot -v 9
 check_live; not said drbd-versions-mixed
