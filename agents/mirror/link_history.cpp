@@ -138,8 +138,14 @@ Disk LinkHistory::Connection::worst_disk() const {
 void LinkHistory::note_contacts(PeerRecord& record, TimePoint now, UnixTime at) const {
     const auto copies = std::count_if(connections_.begin(), connections_.end(),
                                       [](const auto& each) { return !each.second.tiebreaker; });
-    if (copies < 2) {
-        record.contacts.clear(); // also when the mirror stops: others may be promoted meanwhile
+    // Nobody fences a copy that is stopped or known to be stale, and it may be resynced from one
+    // that is behind itself: its earlier contacts prove nothing any more.
+    const bool stale =
+        !promoted_ && std::any_of(disks_.begin(), disks_.end(), [](const auto& disk) {
+            return disk_of(disk.second) < Disk::consistent;
+        });
+    if (copies < 2 || stale) {
+        record.contacts.clear();
         return;
     }
     const bool has_all_writes =

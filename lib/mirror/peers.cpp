@@ -68,11 +68,8 @@ bool vouches_for(const Observation& seen, std::string_view node) {
     if (!has_several_peers(seen)) {
         return is_whole(seen);
     }
-    const Observation pair = pair_with(seen, node);
-    if (pair.peers.empty()) { // about this node itself
-        return is_whole(seen);
-    }
-    return seen.role == Role::primary ? is_whole(pair) : is_whole(seen) && !has_promoted_peer(seen);
+    // Any other side may not have noticed yet the loss that the ban is for.
+    return seen.role == Role::primary && is_whole(pair_with(seen, node));
 }
 
 std::string naming_fault(const Observation& seen) {

@@ -17,10 +17,8 @@ int Handler::unfence(const std::string& node) {
     if (call_.peer_node_id >= 0) {
         const auto seen = adapters_.mirror.observe(deadline);
         if (seen && has_several_peers(*seen)) {
-            // The node that placed the ban may be dead by now.
-            remember([&](Memory& memory) { memory.bans_to_lift.insert(node); });
             if (!vouches_for(*seen, node)) {
-                return 0;
+                return 0; // left to the promoted side's monitor
             }
             key = ban_key(call_.resource, node);
         }

@@ -30,6 +30,7 @@ begin() { # TOPOLOGY NODE
     twinsite --topology "$topology" render --format drbd >/etc/drbd.d/all.res
     twinsite --topology "$topology" render --format cib >$CIB_file
     cluster -u rz1-a -u rz1-b -u rz2-a -u rz2-b
+    sed -i '1s/<cib /<cib dc-uuid="2" /' $CIB_file
 }
 
 cluster() { crm_simulate -x $CIB_file -S -q true "$@" -O $CIB_file >/tmp/said 2>&1; }
@@ -37,6 +38,7 @@ cluster() { crm_simulate -x $CIB_file -S -q true "$@" -O $CIB_file >/tmp/said 2>
 lose_node() { crm_simulate -x $CIB_file -q true -f "$1" -I $CIB_file >/tmp/said 2>&1; }
 
 # A Corosync of one node that holds VOTES of the four, for the link watcher to listen to.
+# It has the id of rz1-a, because votes count from a membership that the promoted peer was in.
 membership() {
     cat >/etc/corosync/corosync.conf <<END
 totem {
@@ -55,7 +57,7 @@ quorum {
 nodelist {
     node {
         name: $node
-        nodeid: 9
+        nodeid: 1
         ring0_addr: 127.0.0.1
         quorum_votes: $1
     }
@@ -82,7 +84,7 @@ agent() { # ACTION CODE
         OCF_RESKEY_CRM_meta_on_node=$node OCF_RESKEY_CRM_meta_timeout=40000 exits "$2" mirror "$1"
 }
 # EVENT PEER_NODE_ID CODE, called as the kernel calls it.
-handler() { DRBD_PEER_NODE_ID=$2 exits "$3" drbdadm "$1" red; }
+handler() { DRBD_PEER_NODE_ID=$2 exits "$3" timeout 40 drbdadm "$1" red; }
 # What it leaves behind after ten minutes without a proof.
 handler_gave_up() { printf '1 1\nthe peer is lost and not yet fenced\n' >$notes/red.fence; }
 accept_loss() { echo "value=\"$(date +%s)\"" >/tmp/accepted; }

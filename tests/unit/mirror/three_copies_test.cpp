@@ -35,24 +35,23 @@ TEST(ThreeCopies, scores_and_who_vouches_for_whom) {
         int score;
         bool on_its_own;
         bool for_b;
-        bool for_itself;
     };
     const std::vector<Row> rows{
-        {with(promoted, in_sync), 10000, false, false, true},
-        {with(promoted, lost), 10000, false, false, false},
-        {with(in_sync, in_sync), 10000, false, true, true},
-        {with(lost, in_sync), 1000, true, false, false},
-        {with(lost, lost), 1000, true, false, false},
-        {with(diskless, in_sync), 10000, true, false, false},
-        {with(lost, in_sync, Role::primary), 10000, false, true, false},
-        {with(in_sync, outdated, Role::primary), 10000, false, false, false},
+        {with(promoted, in_sync), 10000, false, false},
+        {with(promoted, lost), 10000, false, false},
+        {with(in_sync, in_sync), 10000, false, false},
+        {with(lost, in_sync), 1000, true, false},
+        {with(lost, lost), 1000, true, false},
+        {with(diskless, in_sync), 10000, true, false},
+        {with(lost, in_sync, Role::primary), 10000, false, true},
+        {with(in_sync, outdated, Role::primary), 10000, false, false},
     };
     for (const Row& row : rows) {
         SCOPED_TRACE(&row - rows.data());
         EXPECT_EQ(assess(row.seen, {}).score, row.score);
         EXPECT_EQ(is_on_its_own(row.seen), row.on_its_own);
         EXPECT_EQ(vouches_for(row.seen, "b"), row.for_b);
-        EXPECT_EQ(vouches_for(row.seen, "c"), row.for_itself);
+        EXPECT_FALSE(vouches_for(row.seen, "c"));
     }
 }
 
@@ -118,6 +117,10 @@ TEST(ThreeCopies, a_lost_peer_counts_as_promoted_until_another_one_is) {
     event("change connection", "conn-name:b role:Primary");
     EXPECT_EQ(record.contacts.at("a").peer, Role::secondary);
     EXPECT_EQ(record.contacts.at("a").seen, last_seen);
+    event("change device", "volume:0 disk:Outdated");
+    EXPECT_TRUE(record.contacts.empty());
+    event("change device", "volume:0 disk:UpToDate");
+    EXPECT_EQ(record.contacts.size(), 2U);
     event("destroy connection", "conn-name:a");
     EXPECT_TRUE(record.contacts.empty());
 }

@@ -8,5 +8,6 @@ handler fence-peer 1 4; not grep -qF "$first" $CIB_file # each loss has its own
 derive alone 51 lost=rz2-b
 enter alone; handler fence-peer 2 4; bans red-on-rz2-a red-on-rz2-b
 enter 51; handler unfence-peer 2 0; bans red-on-rz2-a
-enter 52; agent monitor 8; bans; told "pair-0-1 --delete"
+lifted() { agent monitor 8 && bans; }
+enter 52; eventually lifted; told "pair-0-1 --delete"
 changes
