@@ -44,6 +44,11 @@ Status is_other_node(const site::Topology& topology, const std::string& name) {
 Status may_leave(const site::Topology& topology, const std::string& name) {
     TRY(is_other_node(topology, name));
     for (const site::Lun& lun : topology.luns) {
+        if (lun.mirror.tiebreaker == name) {
+            return fail(
+                ErrorKind::conflict,
+                fmt::format("{} is the tiebreaker of {}: name another one first", name, lun.name));
+        }
         if (lun.has_replica_on(name)) {
             return fail(ErrorKind::conflict,
                         fmt::format("{} has a copy of {}: give that LUN another node under "

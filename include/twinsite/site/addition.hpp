@@ -46,6 +46,9 @@ struct VmWish {
 /// new_lun.
 Result<Vm> new_vm(const Topology& topology, const VmWish& wish, const Xml& domain);
 
+/// Whether volumes can join and leave LUN once it has data. Error: conflict.
+Status may_change_volumes(const Lun& lun);
+
 /// ARGUMENTS as pcs takes nodes: each name is followed by like=NODE, addr=ADDRESS for each address
 /// of that one, outlet=PDU:OUTLET for each power supply, bmc=ADDRESS where that one has a BMC, and
 /// optionally memory_mib=N and cpus=N. Site, roles and the rest are that node's. Errors: as
