@@ -111,7 +111,7 @@ def up(arguments):
         say(f"the cluster has formed ({time.monotonic() - began:.0f} s)")
         first = next(iter(layout.nodes.values()))
         print(remote.call(first, "twinsite", "apply", "--yes", timeout=60).stdout, end="", flush=True)
-        wait_until_settled(first, arguments.settle)
+        wait_until_settled(first, arguments.settle or max(180, 30 * len(layout.luns)))
     say(f"up after {time.monotonic() - began:.0f} s; it ends by itself in {arguments.seconds // 60} minutes")
 
 
@@ -286,7 +286,7 @@ def parser():
                          help="machines with packages and empty disks, for `twinsite deploy` on the first")
     command.add_argument("--owner", type=int, default=0, help="end the lab when this process ends")
     command.add_argument("--for", dest="seconds", type=int, default=4 * 3600, help="end the lab after so many seconds")
-    command.add_argument("--settle", type=int, default=180, help="seconds to wait for the resources")
+    command.add_argument("--settle", type=int, help="seconds to wait for the resources: 30 for each LUN, 180 at least")
     add("down", lambda arguments: down(), "end it completely")
     command = add("exec", exec_on, "run a command on a node")
     command.add_argument("node")
