@@ -82,8 +82,10 @@ void print(const site::GoLive& plan, const site::Topology& topology) {
     }
     fmt::print("If one of them lives, its LUNs will be written on both sides and data WILL be "
                "lost.\n");
-    fmt::print("The others then go on with {} of {} vote(s) and take over{}\n", plan.votes,
-               plan.expected_votes, takes_over.empty() ? " no LUN" : ":");
+    const std::string votes =
+        fmt::format("go on with {} of {} vote(s) and ", plan.votes, plan.expected_votes);
+    fmt::print("The others then {}take over{}\n", plan.lacks_quorum ? votes : "",
+               takes_over.empty() ? " no LUN" : ":");
     for (const std::string& lun : takes_over) {
         fmt::print("  {}\n", lun);
     }

@@ -271,11 +271,10 @@ private:
 
     /// Whose writes may be missing in a copy that is promoted now.
     static std::string missing_in(const LunEntry& lun, const CopyEntry& copy, const Names& dead) {
-        std::string text = fmt::format(
-            "{} on {} ({}): what {} wrote{} after the {}copies lost each other is missing in it",
-            lun.lun->name, copy.node, to_string(copy.state), join(dead, " or "),
-            contains(dead, lun.promoted_on) ? "" : ", if it was promoted there,",
-            lun.copies.size() > 2 ? "" : "two ");
+        std::string text =
+            fmt::format("{} on {} ({}) lacks what {} wrote after the copies lost each other{}",
+                        lun.lun->name, copy.node, to_string(copy.state), join(dead, " or "),
+                        contains(dead, lun.promoted_on) ? "" : ", if anything");
         for (const CopyEntry& third : lun.copies) {
             if (third.node != copy.node && !contains(dead, third.node)) {
                 text += fmt::format(". The copy on {} may be newer unless \"drbdadm status {}\" "
