@@ -189,6 +189,7 @@ bool is_placed(const Working& work, const std::string& resource) {
 }
 
 constexpr std::string_view about_others = "it is about a resource that was not placed itself";
+constexpr std::string_view stays_beside = "It stays beside that resource: apply leaves both alone.";
 
 void report_preference(Working& work, const Preference& each) {
     if (work.outlet_devices.contains(each.resource)) {
@@ -200,7 +201,7 @@ void report_preference(Working& work, const Preference& each) {
     }
     if (!is_placed(work, each.resource)) {
         return work.not_placed(each.constraint, std::string(about_others),
-                               "It stays beside that resource: apply leaves both alone.");
+                               std::string(stays_beside));
     }
     std::string why = "a topology cannot say it";
     if (!each.times.empty()) {
@@ -234,6 +235,10 @@ void report_discovery(Working& work, const Preference& each) {
 }
 
 void report_bond(Working& work, const Bond& bond) {
+    if (!is_placed(work, bond.resource) && !is_placed(work, bond.with)) {
+        return work.not_placed(bond.constraint, std::string(about_others),
+                               std::string(stays_beside));
+    }
     if (!is_placed(work, bond.resource) || !is_placed(work, bond.with)) {
         return work.not_placed(
             bond.constraint, std::string(about_others),
