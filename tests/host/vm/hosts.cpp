@@ -15,8 +15,9 @@ namespace {
 constexpr const char* scripts = TWINSITE_SOURCE_DIR "/tests/host/vm/";
 constexpr const char* config = "/etc/twinsite/vm/rot.xml";
 
+/// Its memory has an odd size for the reason that lab/config/guest.xml.in gives.
 std::string domain_xml() {
-    return R"(<domain type='qemu'>
+    return R"(<domain type='qemu' xmlns:qemu='http://libvirt.org/schemas/domain/qemu/1.0'>
 <name>rot</name><uuid>11111111-2222-3333-4444-555555555555</uuid>
 <memory unit='MiB'>32</memory><vcpu>1</vcpu>
 <os><type arch='x86_64' machine='pc'>hvm</type></os>
@@ -27,7 +28,10 @@ std::string domain_xml() {
  <source protocol='iscsi' name='iqn.2026-11.example:red/1'><host name='10.99.0.1' port='3260'/></source>
  <target dev='vda' bus='virtio'/></disk>
 <serial type='file'><source path='/run/rot.log' append='on'/><target port='0'/></serial>
-<memballoon model='none'/></devices></domain>
+<memballoon model='none'/></devices>
+<qemu:commandline><qemu:arg value='-m'/><qemu:arg value='32776k'/>
+ <qemu:arg value='-object'/><qemu:arg value='memory-backend-ram,id=odd.ram,size=32776k'/>
+ <qemu:arg value='-machine'/><qemu:arg value='memory-backend=odd.ram'/></qemu:commandline></domain>
 )";
 }
 
