@@ -23,6 +23,13 @@ TEST_F(Monitor, of_a_running_guest_does_nothing_else) {
     EXPECT_EQ(took, Milliseconds(0));
 }
 
+TEST_F(Monitor, notes_that_cannot_be_written_fail_no_action) {
+    static_cast<void>(scratch.write("run", "a file in the place of their folder"));
+    EXPECT_EQ(perform("monitor").code, ExitCode::success);
+    EXPECT_EQ(perform("stop").code, ExitCode::success);
+    EXPECT_EQ(perform("start").code, ExitCode::success);
+}
+
 TEST_F(Monitor, a_medium_that_was_deleted_since_the_start_hinders_no_guest) {
     std::string text = xml;
     text.insert(text.find("<interface"), "<disk type='file' device='cdrom'><source file='/iso'/>"
