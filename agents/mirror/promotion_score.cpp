@@ -1,6 +1,7 @@
 #include "agents/mirror/promotion_score.hpp"
 
 #include <twinsite/base/text.hpp>
+#include <twinsite/mirror/node_attribute.hpp>
 
 namespace twinsite::mirror {
 
@@ -35,7 +36,13 @@ Status CrmAttributeScore::publish(const std::string& score, const Deadline& dead
     if (known && trim(*known) == score) {
         return {};
     }
+    // A refresh writes every attribute of the cluster: after each change, that is N * N writes for
+    // N LUNs, and a CIB so busy that monitors time out. So only where the update changes nothing.
+    const auto held = NodeAttribute("master-" + resource_, runner_).get(deadline);
     TRY(run("--update=" + score, deadline));
+    if (!held || *held != score) {
+        return {};
+    }
     return runner_.run_ok({{refresh_, "--quiet", "--refresh"}, {}, {}}, deadline)
         .map([](const std::string&) {});
 }

@@ -1,11 +1,37 @@
+#include <twinsite/base/text.hpp>
 #include <twinsite/mirror/node_attribute.hpp>
 
 #include <fmt/format.h>
+#include <sys/utsname.h>
 
+#include <cstdlib>
+#include <optional>
 #include <utility>
 #include <vector>
 
 namespace twinsite::mirror {
+
+namespace {
+
+/// As Pacemaker calls it.
+std::string local_node() {
+    const char* told = std::getenv("OCF_RESKEY_CRM_meta_on_node");
+    utsname system{};
+    return told != nullptr ? told : ::uname(&system) == 0 ? system.nodename : "";
+}
+
+/// From a line like: name="..." host="..." value="..."
+std::optional<std::string> field(std::string_view line, std::string_view key) {
+    const std::string before = fmt::format("{}=\"", key);
+    const auto begin = line.find(before);
+    if (begin == std::string_view::npos) {
+        return {};
+    }
+    line.remove_prefix(begin + before.size());
+    return std::string(line.substr(0, line.find('"')));
+}
+
+} // namespace
 
 Result<std::string> NodeAttribute::ask(std::string what, const Deadline& deadline) {
     std::vector<std::string> argv{"attrd_updater", "--quiet"};
@@ -27,16 +53,17 @@ Status NodeAttribute::remove(const Deadline& deadline) {
 }
 
 Result<std::string> NodeAttribute::get(const Deadline& deadline) {
-    // name="..." host="..." value="..."
     const std::string answer =
         TRY(runner_.run_ok({{"attrd_updater", "--query", "--name=" + name_}, {}, {}}, deadline));
-    constexpr std::string_view before = "value=\"";
-    const auto begin = answer.find(before);
-    if (begin == std::string::npos) {
-        return fail(ErrorKind::not_found, fmt::format("{} has no value", name_));
+    // Pacemaker 2.1.5 answers for all nodes, in any order.
+    const std::string node = to_lower(node_.empty() ? local_node() : node_);
+    for (const std::string_view line : lines(answer)) {
+        const auto value = field(line, "value");
+        if (value && to_lower(field(line, "host").value_or(node)) == node) {
+            return *value;
+        }
     }
-    const auto value = std::string_view(answer).substr(begin + before.size());
-    return std::string(value.substr(0, value.find('"')));
+    return fail(ErrorKind::not_found, fmt::format("{} has no value", name_));
 }
 
 } // namespace twinsite::mirror
