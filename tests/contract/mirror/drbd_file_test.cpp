@@ -14,21 +14,24 @@ namespace {
 using ::testing::HasSubstr;
 using ::testing::Not;
 
+/// The handlers are called with what "dump" prints.
+constexpr const char* dump_and_read = "dump red >/tmp/own && drbdadm -c /tmp/own sh-dev red";
+
 class DrbdFile : public RootedTest {
 protected:
     /// What TOOL would do with the resources of TOPOLOGY on NODE.
     std::string adjusted(const std::string& tool, const site::Topology& topology,
                          const std::string& node = "rz1-a",
-                         const std::string& what = "adjust all") {
+                         const std::string& what = "--dry-run adjust all") {
         std::string text;
         for (const site::Lun& lun : topology.luns) {
             text += site::render_drbd_resource(topology, lun, "/usr/libexec/twinsite/drbd-handler");
         }
         static_cast<void>(scratch.write("drbd.conf", text));
-        const auto output = run_in_root(
-            {"unshare", "--uts", "sh", "-c",
-             fmt::format("hostname {}; {} -c /mnt/drbd.conf --dry-run {}", node, tool, what)},
-            {{scratch.path(), "/mnt"}}, Milliseconds(60'000));
+        const auto output =
+            run_in_root({"unshare", "--uts", "sh", "-c",
+                         fmt::format("hostname {}; {} -c /mnt/drbd.conf {}", node, tool, what)},
+                        {{scratch.path(), "/mnt"}}, Milliseconds(60'000));
         return output ? output->out + output->err : output.error().message;
     }
 };
@@ -80,9 +83,11 @@ TEST_F(DrbdFile, with_a_tiebreaker_has_a_quorum_and_does_not_fence_it) {
         const std::string diskless = adjusted("drbdadm", topology, "rz2-b");
         EXPECT_THAT(diskless, HasSubstr("new-minor red 0 0 --diskless"));
         EXPECT_THAT(diskless, Not(HasSubstr(" attach ")));
-        const std::string verify = adjusted("drbdadm", topology, "rz1-a", "verify red:rz2-a");
+        const std::string verify =
+            adjusted("drbdadm", topology, "rz1-a", "--dry-run verify red:rz2-a");
         EXPECT_THAT(verify, HasSubstr("verify red 1 0"));
         EXPECT_THAT(verify, Not(HasSubstr("verify red 2")));
+        EXPECT_THAT(adjusted("drbdadm", topology, "rz1-a", dump_and_read), HasSubstr("/dev/drbd0"));
         EXPECT_THAT(adjusted("drbdadm", topology, "rz2-b", "dump red"), HasSubstr("on rz2-b {"));
     }
 }
@@ -93,16 +98,14 @@ TEST_F(DrbdFile, has_each_path_in_each_connection) {
         lun.mirror.paths = {{{"rz1-a", "10.1.0.1"}, {"rz2-a", "10.1.0.2"}, {"rz2-b", "10.1.0.3"}},
                             {{"rz1-a", "fd00::1"}, {"rz2-a", "fd00::2"}, {"rz2-b", "fd00::3"}}};
     }
-    const std::string said = adjusted("drbdadm", topology);
+    std::string said = adjusted("drbdadm", topology);
+    std::erase(said, '\\'); // brackets are escaped for a shell
     for (const char* path : {"red 1 ipv4:10.1.0.1:7789 ipv4:10.1.0.2:7789",
                              "red 2 ipv6:[fd00::1]:7789 ipv6:[fd00::3]:7789",
                              "blue 1 ipv6:[fd00::1]:7790 ipv6:[fd00::2]:7790"}) {
         EXPECT_THAT(said, HasSubstr(path));
     }
-    // The handlers are called with what "dump" prints.
-    EXPECT_THAT(adjusted("drbdadm", topology, "rz1-a",
-                         "dump red >/tmp/own; drbdadm -c /tmp/own sh-dev red"),
-                HasSubstr("/dev/drbd0"));
+    EXPECT_THAT(adjusted("drbdadm", topology, "rz1-a", dump_and_read), HasSubstr("/dev/drbd0"));
 }
 
 } // namespace
