@@ -278,6 +278,19 @@ protected:
     }
 };
 
+TEST_F(EveryField, of_a_third_node_is_written_imported_and_taken_back) {
+    for (const std::string& text : {testing::with_tiebreaker(testing::example_text()),
+                                    testing::with_third_copy(testing::example_text())}) {
+        Topology three = read(Json::parse(text, nullptr, true, true)).value();
+        for (Lun& lun : three.luns) {
+            lun.mirror.resync_mib = 1; // an import finds only each mirror's share of a higher rate
+        }
+        expect_no_trace(three, read(example).value());
+        expect_written(three);
+        expect_imported(three);
+    }
+}
+
 TEST_F(EveryField, that_is_taken_out_of_the_file_is_taken_out_of_the_cluster) {
     // What needs another field to be there.
     example["luns"]["red"]["mirror"]["protocol"] = "A";
@@ -302,14 +315,6 @@ TEST_F(EveryField, that_is_taken_out_of_the_file_is_taken_out_of_the_cluster) {
     walk(Json::json_pointer("/luns/blue/volumes/data"),
          schema.at(Json::json_pointer("/properties/luns/additionalProperties/properties/volumes"
                                       "/additionalProperties")));
-
-    for (const std::string& text : {testing::with_tiebreaker(testing::example_text()),
-                                    testing::with_third_copy(testing::example_text())}) {
-        const Topology three = testing::topology_from(text);
-        expect_no_trace(three, testing::example_topology());
-        expect_written(three);
-        expect_imported(three);
-    }
 
     Becomes table;
     Topology topology;
