@@ -55,7 +55,7 @@ Status NodeAttribute::remove(const Deadline& deadline) {
 Result<std::string> NodeAttribute::get(const Deadline& deadline) {
     const std::string answer =
         TRY(runner_.run_ok({{"attrd_updater", "--query", "--name=" + name_}, {}, {}}, deadline));
-    // Pacemaker 2.1.5 answers for all nodes, in any order.
+    // An agent that is run by hand hears of all nodes, in any order (Pacemaker 2.1.5).
     const std::string node = to_lower(node_.empty() ? local_node() : node_);
     for (const std::string_view line : lines(answer)) {
         const auto value = field(line, "value");
