@@ -1,3 +1,4 @@
+#include "lib/site/model/isolation_options.hpp"
 #include "lib/site/status/returning.hpp"
 
 #include <twinsite/base/text.hpp>
@@ -213,13 +214,13 @@ std::vector<Finding> check_mirror_options(const Topology& topology, const Mirror
     std::vector<Finding> findings;
     for (const Lun& lun : topology.luns) {
         const auto live = fencing.find(lun.name);
-        if (live != fencing.end() && live->second != "resource-and-stonith") {
+        if (live != fencing.end() && live->second != drbd_fencing(lun)) {
             findings.push_back(
                 {"drbd-policy-mismatch", Severity::error, mirror_id(lun.name),
                  fmt::format("DRBD runs {} with fencing {}: a side that loses the other goes on "
                              "writing before it is known that nobody takes over, and those writes "
-                             "can be lost. It needs resource-and-stonith",
-                             lun.name, live->second),
+                             "can be lost. It needs {}",
+                             lun.name, live->second, drbd_fencing(lun)),
                  fmt::format("Write /etc/drbd.d/{}.res with \"twinsite render --format drbd\" and "
                              "run \"drbdadm adjust {}\" on both nodes.",
                              lun.name, lun.name)});

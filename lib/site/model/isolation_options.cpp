@@ -82,4 +82,8 @@ void check_isolation(const Topology& topology, const IsolationOptions& live,
     }
 }
 
+std::string_view drbd_fencing(const Lun& lun) {
+    return lun.mirror.protocol == "A" ? "resource-only" : "resource-and-stonith";
+}
+
 } // namespace twinsite::site

@@ -19,4 +19,8 @@ struct IsolationOptions {
 void check_isolation(const Topology& topology, const IsolationOptions& live,
                      std::vector<Finding>& findings);
 
+/// DRBD's option "fencing". The kernel refuses to hold writes under protocol A
+/// (ERR_STONITH_AND_PROT_A), which promises nothing about acknowledged writes anyway.
+std::string_view drbd_fencing(const Lun& lun);
+
 } // namespace twinsite::site

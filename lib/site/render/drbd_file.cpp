@@ -1,3 +1,5 @@
+#include "lib/site/model/isolation_options.hpp"
+
 #include <twinsite/base/text.hpp>
 #include <twinsite/site/files.hpp>
 #include <twinsite/site/times.hpp>
@@ -14,7 +16,9 @@ namespace {
 
 using Members = std::set<std::string>;
 
-constexpr const char* fencing = "        fencing resource-and-stonith;\n";
+std::string fencing(const Lun& lun) {
+    return fmt::format("        fencing {};\n", drbd_fencing(lun));
+}
 
 const std::string& storage_address(const Node& node) {
     return node.storage_address.empty() ? node.cluster_addresses.front() : node.storage_address;
@@ -90,16 +94,17 @@ std::string options_section(const Lun& lun) {
 /// proves that it is the same; it pays after a crash, when whole extents count as changed.
 std::string disk_section(const Topology& topology, const Lun& lun) {
     const std::int64_t rate = share_of_wire(topology, lun);
-    std::string out = fmt::format("    disk {{\n"
-                                  "{}"
-                                  "        on-io-error detach;\n"
-                                  "        c-plan-ahead 20;\n"
-                                  "        c-fill-target 1M;\n"
-                                  "        c-min-rate {}M;\n"
-                                  "        c-max-rate {}M;\n"
-                                  "        resync-rate {}M;\n",
-                                  is_nine(lun) ? "" : fencing, std::max<std::int64_t>(1, rate / 4),
-                                  rate, std::max<std::int64_t>(1, rate / 4));
+    std::string out =
+        fmt::format("    disk {{\n"
+                    "{}"
+                    "        on-io-error detach;\n"
+                    "        c-plan-ahead 20;\n"
+                    "        c-fill-target 1M;\n"
+                    "        c-min-rate {}M;\n"
+                    "        c-max-rate {}M;\n"
+                    "        resync-rate {}M;\n",
+                    is_nine(lun) ? "" : fencing(lun), std::max<std::int64_t>(1, rate / 4), rate,
+                    std::max<std::int64_t>(1, rate / 4));
     if (lun.mirror.al_extents > 0) {
         out += fmt::format("        al-extents {};\n", lun.mirror.al_extents);
     }
@@ -211,7 +216,7 @@ std::string net_section(const Lun& lun) {
                                   "        max-epoch-size 8000;\n",
                                   lun.mirror.protocol, drbd_ping_interval_s, drbd_ping_timeout_ds);
     if (is_nine(lun)) {
-        out += fencing;
+        out += fencing(lun);
     }
     if (lun.converged()) {
         out += "        allow-two-primaries yes;\n";

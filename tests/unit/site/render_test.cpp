@@ -311,6 +311,7 @@ TEST(RenderDrbd, an_asynchronous_mirror_falls_behind_rather_than_waits) {
     const std::string text = render_drbd_resource(topology, topology.luns[0], "/h");
     EXPECT_THAT(text, HasSubstr("protocol A;"));
     EXPECT_THAT(text, HasSubstr("on-congestion pull-ahead;"));
+    EXPECT_THAT(text, HasSubstr("fencing resource-only;")) << "the kernel refuses more";
     EXPECT_THAT(text, HasSubstr("data-integrity-alg crc32c;"));
     EXPECT_THAT(text, HasSubstr("c-max-rate 40M;"));
     EXPECT_THAT(text, HasSubstr("c-min-rate 10M;"));
