@@ -1,3 +1,4 @@
+#include "agents/vm/stop_ladder.hpp"
 #include "tests/unit/vm_agent/agent_fixture.hpp"
 
 #include <fmt/format.h>
