@@ -2,6 +2,7 @@
 // success while an outlet of the node is on, and faults that can be lived with must not hinder.
 #include "tests/support/pdu_simulation.hpp"
 
+#include <twinsite/base/text.hpp>
 #include <twinsite/power/model.hpp>
 
 #include <gtest/gtest.h>
@@ -98,14 +99,15 @@ std::string timing(const Case& one, bool answered) {
 }
 
 /// Both supplies of a node, on from the start.
-void judge(const std::string& family, const Case& one, const std::string& action) {
+void judge(const std::string& family, const std::string& plugs, const Case& one,
+           const std::string& action) {
     const PduSimulation pdu(family, simulator_arguments(one));
-    const FenceRun status = pdu.fence(timing(one, one.can_tell) + "action=status\nplug=1,2");
+    const FenceRun status = pdu.fence(timing(one, one.can_tell) + plugs + "action=status");
     EXPECT_NE(status.exit_code, 2) << family << ", " << title(one, "status") << ": both are on";
     EXPECT_EQ(status.exit_code == 0, one.can_tell)
         << family << ", " << title(one, "status") << ": " << status.err;
 
-    const FenceRun run = pdu.fence(timing(one, one.can_succeed) + "plug=1,2\naction=" + action);
+    const FenceRun run = pdu.fence(timing(one, one.can_succeed) + plugs + "action=" + action);
     if (run.exit_code == 0) {
         EXPECT_TRUE(pdu.were_off_together({1, 2}))
             << family << ", " << title(one, action) << ": success without being off";
@@ -142,14 +144,29 @@ bool speaks_http(const std::string& family) {
            family == "redfish-rackpdu";
 }
 
+std::string over_http(const std::string& family) {
+    return "ssl=0\nmodel=" + family + "\n";
+}
+
+/// As `list` calls them: in some families a number alone names no outlet.
+std::string first_two_plugs(const std::string& family) {
+    const PduSimulation pdu(family, simulator_arguments(cases().front()));
+    const FenceRun list = pdu.fence((speaks_http(family) ? over_http(family) : "") +
+                                    timing(cases().front(), true) + "action=list");
+    EXPECT_EQ(list.exit_code, 0) << list.err;
+    const auto outlets = lines(list.out);
+    return "plug=" + split(outlets.at(0), ",").at(0) + "," + split(outlets.at(1), ",").at(0) + "\n";
+}
+
 TEST_P(Truth, is_told_whatever_the_device_does) {
+    const std::string plugs = first_two_plugs(GetParam());
     std::vector<std::pair<Case, std::string>> work;
     for (Case one : cases()) {
         if (speaks_http(GetParam())) {
             if (!concerns_http(one)) {
                 continue;
             }
-            one.parameters = "ssl=0\nmodel=" + GetParam() + "\n";
+            one.parameters = over_http(GetParam());
         } else if (one.named) {
             one.parameters = "model=" + GetParam() + "\n" + one.parameters;
         }
@@ -164,7 +181,7 @@ TEST_P(Truth, is_told_whatever_the_device_does) {
     for (int i = 0; i < at_once; ++i) {
         workers.emplace_back([&] {
             for (std::size_t at = next++; at < work.size(); at = next++) {
-                judge(GetParam(), work[at].first, work[at].second);
+                judge(GetParam(), plugs, work[at].first, work[at].second);
             }
         });
     }
