@@ -176,9 +176,12 @@ EventResult the_dc_dies_after_a_lost_link(Stage& stage) {
     }
     cut_storage(script, roles);
     script.await(seconds(30), "the unpromoted replica's monitor has seen it", [&] {
-        return missing_words(script, roles.other,
-                             "attrd_updater --query --name master-mirror_red --node " + roles.other,
-                             "value=\"1000\"");
+        // Lower still when the other monitor came first, and has shown its newer data.
+        const std::string ask =
+            "attrd_updater --query --name master-mirror_red --node " + roles.other;
+        return missing_words(script, roles.other, ask, "value=\"-INFINITY\"").empty()
+                   ? ""
+                   : missing_words(script, roles.other, ask, "value=\"1000\"");
     });
     join_storage(script, roles);
     script.await(seconds(60), "whole again", [&] { return missing_sync(script, roles.home); });
