@@ -44,9 +44,10 @@ class Kernel:
 
     def command(self, index):
         """The start of the command line of node number `index`, bound to one CPU: kernel and processes hand over to each
-        other at each system call, which is cheapest there."""
+        other at each system call, which is cheapest there. Each round over the CPUs begins one further: sites are alike,
+        and their storage hosts, which work hardest, would share one."""
         cpus = sorted(os.sched_getaffinity(0))
-        return ["taskset", "--cpu-list", str(cpus[index % len(cpus)]), self.program, "seccomp=on"]
+        return ["taskset", "--cpu-list", str(cpus[sum(divmod(index, len(cpus))) % len(cpus)]), self.program, "seccomp=on"]
 
     @property
     def modules(self):
