@@ -86,9 +86,9 @@ void describe_explain(CLI::App& app, Arguments& all) {
         [&all] { all.action = [&all] { return run_explain(all.options, all.explain); }; });
 }
 
-void add_use_disk(CLI::App* command, Arguments& all) {
+void add_use_disk(CLI::App* command, std::vector<std::string>& disks) {
     command
-        ->add_option("--use-disk", all.deploy.use_disks,
+        ->add_option("--use-disk", disks,
                      "NODE:DEVICE of a disk that may lose what it holds; may be repeated")
         ->allow_extra_args(false);
 }
@@ -98,7 +98,7 @@ void describe_deploy(CLI::App& app, Arguments& all) {
         "deploy", "Make a running cluster of machines that have the packages, over ssh");
     deploy->add_flag("--yes", all.deploy.yes, only_shown);
     deploy->add_flag("--dry-run", all.deploy.dry_run, "Show the commands only")->excludes("--yes");
-    add_use_disk(deploy, all);
+    add_use_disk(deploy, all.deploy.use_disks);
     deploy->add_flag("--test-fencing", all.deploy.test_fencing,
                      "At the end switch every other node off and on by its outlets, one after the "
                      "other, drained");
@@ -168,9 +168,11 @@ void describe_luns(CLI::App& app, Arguments& all) {
     add->add_option("--home", wish.home, "Its home: the site where it is written")->required();
     add_size(add, wish.size_mib, "Its size in MiB");
     add->add_option("--ip", wish.ip, "The address of its target");
+    add->add_option("--second-ip", wish.second_ip, "Its address in a second storage network");
     add->add_option("--disk", wish.disks,
                     "NODE:DEVICE, one per site; by default disks are made in the nodes' pools")
         ->allow_extra_args(false);
+    add_use_disk(add, all.add_lun.use_disks);
     add->add_flag("--yes", all.add_lun.yes, only_shown);
     add->callback(
         [&all] { all.action = [&all] { return run_lun_add(all.options, all.add_lun); }; });
@@ -353,7 +355,7 @@ void describe_nodes(CLI::App& app, Arguments& all) {
 
     auto* replace = node->add_subcommand("replace", "Put a new machine in the place of a node");
     replace->add_option("NAME", all.replaced_node, "The node's name")->required();
-    add_use_disk(replace, all);
+    add_use_disk(replace, all.deploy.use_disks);
     replace->add_flag("--yes", all.deploy.yes, only_shown);
     replace->callback([&all] {
         all.action = [&all] {

@@ -6,6 +6,7 @@
 #include <twinsite/site/addition.hpp>
 #include <twinsite/site/go_live.hpp>
 
+#include <functional>
 #include <string>
 #include <vector>
 
@@ -51,6 +52,9 @@ struct DeployOptions {
     bool yes = false;
     bool dry_run = false;      ///< the same as not YES, for who wants to say so
     bool test_fencing = false; ///< at the end every other node loses its power once, drained
+    /// Set when something is added to a cluster: called once the machines are found fit for it,
+    /// before anything changes.
+    std::function<Status()> commit_addition{};
 };
 Exit run_deploy(const Options& options, const DeployOptions& how);
 /// YES: not only show what differs.
@@ -58,6 +62,7 @@ Exit run_sync(const Options& options, bool yes);
 
 struct AddLunOptions {
     site::LunWish wish;
+    std::vector<std::string> use_disks; ///< as DeployOptions'
     bool yes = false;
 };
 Exit run_lun_add(const Options& options, const AddLunOptions& add);

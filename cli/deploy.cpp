@@ -58,6 +58,9 @@ public:
             const auto shown = show_plan();
             return shown ? Exit::fine : report(options_, shown.error(), Exit::findings);
         }
+        if (const auto noted = is_addition() ? how_.commit_addition() : Status(); !noted) {
+            return report(options_, noted.error(), Exit::findings);
+        }
         // Before their files come, which name them.
         if (const auto joined = join_volumes(); !joined) {
             return report(options_, joined.error().in("not finished, run it again"),
@@ -76,6 +79,7 @@ public:
         if (const auto done = prepare_nodes(); !done) {
             return report(options_, done.error().in("not finished, run it again"), Exit::findings);
         }
+        machines_.progress().doing(own_name(), "configure the cluster");
         const Exit applied = run_apply(
             options_,
             {.consent = {.yes = true, .allow_restarts = new_cluster, .wait_s = settle_s}});
@@ -89,6 +93,8 @@ public:
     }
 
 private:
+    [[nodiscard]] bool is_addition() const { return bool(how_.commit_addition); }
+
     Status judge() {
         std::vector<deploy::Check> checks;
         for (const auto& [node, why] : machines_.silent()) {
@@ -96,6 +102,9 @@ private:
         }
         const auto more = deploy::preflight(topology_, machines_.reports(), now_ms(), named_);
         checks.insert(checks.end(), more.begin(), more.end());
+        if (is_addition()) {
+            std::erase_if(checks, [](const auto& each) { return each.verdict == Verdict::fine; });
+        }
         machines_.progress().show(checks);
         const bool fit = std::none_of(checks.begin(), checks.end(), [](const deploy::Check& each) {
             return each.verdict == Verdict::error;
@@ -151,9 +160,12 @@ private:
         // Their files come last: with a file, DRBD looks for the disk.
         TRY(machines_.take(deploy::pool_steps(topology_, machines_.reports())));
         TRY(machines_.write_files());
-        TRY(machines_.take(deploy::fencing_steps(topology_, machines_.reports())));
+        const auto services = deploy::service_steps(topology_, machines_.reports());
+        if (!is_addition() || !services.empty()) { // a new VM does not depend on the PDUs
+            TRY(machines_.take(deploy::fencing_steps(topology_, machines_.reports())));
+        }
         TRY(machines_.take(deploy::mirror_steps(topology_, machines_.reports(), named_)));
-        TRY(machines_.take(deploy::service_steps(topology_, machines_.reports())));
+        TRY(machines_.take(services));
         return wait_for_nodes();
     }
 

@@ -8,6 +8,7 @@
 #include <twinsite/site/check.hpp>
 
 #include <fmt/format.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <array>
@@ -18,7 +19,27 @@ namespace twinsite::cli {
 namespace {
 
 constexpr std::size_t largest_file = 64 * default_file_limit;
-constexpr const char* preview = "/run/twinsite-preview.json";
+
+/// A folder of this process alone: what it applies must not be another command's preview.
+class Previews {
+public:
+    Previews() = default;
+    Previews(const Previews&) = delete;
+    Previews& operator=(const Previews&) = delete;
+    ~Previews() {
+        std::error_code harmless; // /run is emptied at the next boot
+        std::filesystem::remove_all(folder_, harmless);
+    }
+
+    [[nodiscard]] Result<std::string> put(const std::string& name, const std::string& text) const {
+        TRY(make_state_folder(folder_));
+        TRY(replace_file(folder_ / name, text, 0600));
+        return (folder_ / name).string();
+    }
+
+private:
+    std::filesystem::path folder_ = fmt::format("/run/twinsite-preview.{}", ::getpid());
+};
 
 std::vector<site::Finding> errors_in(const site::Topology& topology) {
     auto findings = site::check(topology);
@@ -80,27 +101,42 @@ Result<EditedTopology> edit_topology(const std::string& file, const Edit& edit) 
     return EditedTopology{std::move(after), *std::move(loaded.topology)};
 }
 
+Result<std::string> put_preview(const std::string& name, const std::string& text) {
+    static const Previews previews;
+    return previews.put(name, text);
+}
+
 Result<Options> put_topology(const Options& options, const std::string& text, bool for_good) {
     Options next = options;
     if (for_good) {
         TRY(replace_file(journal_file(options), journal_entry(options, text), 0600));
         TRY(rewrite_file(options.topology, text));
     } else {
-        next.topology = preview;
-        TRY(replace_file(preview, text, 0600));
+        next.topology = TRY(put_preview("topology.json", text));
     }
     return next;
 }
 
-Result<Options> change_topology(const Options& options, const Edit& edit, bool for_good) {
-    const EditedTopology edited = TRY(edit_topology(options.topology, edit));
-    return put_topology(options, edited.text, for_good);
+Exit add_and_deploy(const Options& options, const Edit& edit, bool yes,
+                    std::vector<std::string> use_disks) {
+    const auto edited = edit_topology(options.topology, edit);
+    const auto preview = edited.and_then(
+        [&](const EditedTopology& after) { return put_topology(options, after.text, false); });
+    if (!preview) {
+        return report(options, preview.error(), Exit::findings);
+    }
+    const auto commit = [&]() -> Status {
+        TRY(put_topology(options, edited->text, true));
+        return {};
+    };
+    return run_deploy(*preview,
+                      {.use_disks = std::move(use_disks), .yes = yes, .commit_addition = commit});
 }
 
-Exit add_and_deploy(const Options& options, const Edit& edit, bool yes) {
-    const auto next = change_topology(options, edit, yes);
-    return next ? run_deploy(*next, {.use_disks = {}, .yes = yes})
-                : report(options, next.error(), Exit::findings);
+Exit finish_addition(const Options& options, std::vector<std::string> use_disks) {
+    return run_deploy(options, {.use_disks = std::move(use_disks),
+                                .yes = true,
+                                .commit_addition = [] { return Status(); }});
 }
 
 } // namespace twinsite::cli

@@ -8,6 +8,7 @@
 #include <functional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 namespace twinsite::cli {
 
@@ -29,11 +30,15 @@ Result<EditedTopology> edit_topology(const std::string& file, const Edit& edit);
 /// Returns OPTIONS for the command that goes on from there.
 Result<Options> put_topology(const Options& options, const std::string& text, bool for_good);
 
-/// Both in one: for commands that need not look at the result in between.
-Result<Options> change_topology(const Options& options, const Edit& edit, bool for_good);
+/// TEXT in a file that ends with this process. Returns its path.
+Result<std::string> put_preview(const std::string& name, const std::string& text);
 
-/// EDIT, and then a deployment of what is new; without YES both are only shown.
-Exit add_and_deploy(const Options& options, const Edit& edit, bool yes);
+/// EDIT, and then a deployment of what is new; without YES both are only shown. The file stays as
+/// it is when the machines are not fit for it. USE_DISKS: as DeployOptions'.
+Exit add_and_deploy(const Options& options, const Edit& edit, bool yes,
+                    std::vector<std::string> use_disks = {});
+/// The rest of one that is_unfinished().
+Exit finish_addition(const Options& options, std::vector<std::string> use_disks = {});
 
 /// This very command has changed the file, and then failed or was killed. It goes on from there,
 /// instead of finding that what it adds exists, or that what it removes does not.

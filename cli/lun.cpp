@@ -37,7 +37,7 @@ std::vector<Step> leftovers(const site::Topology& before, const site::Lun& lun, 
 
 Exit run_lun_add(const Options& options, const AddLunOptions& add) {
     if (is_unfinished(options)) {
-        return run_deploy(options, {.use_disks = {}, .yes = true});
+        return finish_addition(options, add.use_disks);
     }
     const auto loaded = load(options);
     if (!loaded.topology) {
@@ -50,7 +50,8 @@ Exit run_lun_add(const Options& options, const AddLunOptions& add) {
     if (lun->mirror.drbd == loaded.topology->drbd) {
         lun->mirror.drbd.clear(); // it follows the cluster's
     }
-    return add_and_deploy(options, setting("luns", lun->name, config::to_text(*lun)), add.yes);
+    return add_and_deploy(options, setting("luns", lun->name, config::to_text(*lun)), add.yes,
+                          add.use_disks);
 }
 
 Exit run_lun_remove(const Options& options, const RemoveOptions& remove) {

@@ -4,6 +4,7 @@
 #include "cli/edited_topology.hpp"
 #include "cli/misuse.hpp"
 
+#include <twinsite/base/file.hpp>
 #include <twinsite/base/text.hpp>
 
 #include <fmt/format.h>
@@ -13,6 +14,7 @@
 #include <cerrno>
 #include <cstdio>
 #include <exception>
+#include <set>
 #include <string>
 #include <system_error>
 #include <vector>
@@ -20,6 +22,35 @@
 namespace twinsite::cli {
 
 namespace {
+
+/// Whether the command that was given changes the topology file, or the nodes after it.
+bool changes_files(const CLI::App& app) {
+    const std::set<std::string> verbs{"deploy", "sync", "lun", "volume", "vm", "node", "move"};
+    const CLI::App* command = app.get_subcommands().front();
+    if (!verbs.contains(command->get_name())) {
+        return false;
+    }
+    const auto below = command->get_subcommands();
+    return (below.empty() ? command : below.front())->count("--yes") > 0;
+}
+
+Exit carry_out(const CLI::App& app, const Arguments& arguments) {
+    const Options& options = arguments.options;
+    // Where no lock can be made the file cannot be changed either, and the command says so.
+    const auto lock =
+        changes_files(app) ? try_lock_file(options.topology + ".lock") : Result<FileDescriptor>();
+    if (!lock && lock.error().kind == ErrorKind::conflict) {
+        return report(options,
+                      {ErrorKind::conflict, "another twinsite command is changing the cluster: "
+                                            "wait until it has ended (\"pgrep -a twinsite\")"},
+                      Exit::findings);
+    }
+    const Exit exit = arguments.action();
+    if (exit == Exit::fine) {
+        mark_finished(options);
+    }
+    return exit;
+}
 
 int run(int argc, char** argv) {
     const std::vector<std::string> words(argv + 1, argv + std::max(argc, 1));
@@ -39,11 +70,7 @@ int run(int argc, char** argv) {
         }
         return app.exit(problem) == 0 ? 0 : static_cast<int>(Exit::usage);
     }
-    const Exit exit = arguments.action();
-    if (exit == Exit::fine) {
-        mark_finished(arguments.options);
-    }
-    return static_cast<int>(exit);
+    return static_cast<int>(carry_out(app, arguments));
 }
 
 /// A configuration that a full disk cut short must not look like a whole one.

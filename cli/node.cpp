@@ -141,7 +141,7 @@ Status may_be_replaced(const site::Topology& topology, const site::ClusterState&
 
 Exit run_node_add(const Options& options, const AddNodesOptions& add) {
     if (is_unfinished(options)) {
-        return run_deploy(options, {.use_disks = {}, .yes = true});
+        return finish_addition(options);
     }
     const auto loaded = load(options);
     if (!loaded.topology) {

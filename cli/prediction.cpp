@@ -247,10 +247,12 @@ Exit carry_out(const Options& options, cluster::Configuration& live, const Predi
         }
         if (!options.json) {
             fmt::print("applied\n");
+            std::fflush(stdout);
         }
-        if (const auto settled = await_settled(live, consent); !settled) {
-            return refuse(settled.error(), Exit::findings);
-        }
+    }
+    // Without a change as well: a run that was interrupted may have made it.
+    if (const auto settled = await_settled(live, consent); !settled) {
+        return refuse(settled.error(), Exit::findings);
     }
     if (options.json) {
         print_json(document);

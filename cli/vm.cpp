@@ -57,6 +57,12 @@ Result<NewVm> vm_from(const site::Topology& topology, const AddVmOptions& add) {
         return fail(ErrorKind::invalid_config, add.wish.config + " is not a domain XML of libvirt");
     }
     site::Vm vm = TRY(site::new_vm(topology, add.wish, domain));
+    if (const auto model = std::ranges::find(topology.vms, add.like, &site::Vm::name);
+        model != topology.vms.end()) {
+        vm.shutdown_timeout = model->shutdown_timeout;
+        vm.start_timeout = model->start_timeout;
+        vm.stop_timeout = model->stop_timeout;
+    }
     for (const site::Finding& finding : site::check_domain(topology, vm, domain)) {
         if (finding.severity == site::Severity::error) {
             return fail(ErrorKind::invalid_config, finding.problem);
@@ -94,8 +100,11 @@ Status copy_image(const site::Topology& topology, const AddVmOptions& add) {
 
 /// Its domain XML where every host looks for it; a preview leaves it where nobody does.
 Status put_xml(site::Vm& vm, const std::string& xml, bool for_good) {
-    vm.config = for_good ? fmt::format("/etc/twinsite/vm/{}.xml", vm.name)
-                         : std::string("/run/twinsite-preview.xml");
+    if (!for_good) {
+        vm.config = TRY(put_preview(vm.name + ".xml", xml));
+        return {};
+    }
+    vm.config = fmt::format("/etc/twinsite/vm/{}.xml", vm.name);
     TRY(make_state_folder(std::filesystem::path(vm.config).parent_path()));
     return replace_file(vm.config, xml, 0600);
 }
@@ -104,7 +113,7 @@ Status put_xml(site::Vm& vm, const std::string& xml, bool for_good) {
 
 Exit run_vm_add(const Options& options, const AddVmOptions& add) {
     if (is_unfinished(options)) {
-        return run_deploy(options, {.use_disks = {}, .yes = true});
+        return finish_addition(options);
     }
     const auto loaded = load(options);
     if (!loaded.topology) {
@@ -117,18 +126,15 @@ Exit run_vm_add(const Options& options, const AddVmOptions& add) {
     site::Vm& vm = added->vm;
     const auto with_vm = [&] { return setting("vms", vm.name, config::to_text(vm)); };
     // The first time for its name: it becomes a file's.
-    const auto next = edit_topology(options.topology, with_vm())
-                          .and_then([&](const EditedTopology&) -> Status {
-                              if (add.yes && !add.image.empty()) {
-                                  TRY(copy_image(*loaded.topology, add));
-                              }
-                              return put_xml(vm, added->xml, add.yes);
-                          })
-                          .and_then([&] { return change_topology(options, with_vm(), add.yes); });
-    if (!next) {
-        return report(options, next.error(), Exit::findings);
-    }
-    return run_deploy(*next, {.use_disks = {}, .yes = add.yes});
+    const auto ready =
+        edit_topology(options.topology, with_vm()).and_then([&](const EditedTopology&) -> Status {
+            if (add.yes && !add.image.empty()) {
+                TRY(copy_image(*loaded.topology, add));
+            }
+            return put_xml(vm, added->xml, add.yes);
+        });
+    return ready ? add_and_deploy(options, with_vm(), add.yes)
+                 : report(options, ready.error(), Exit::findings);
 }
 
 Exit run_vm_remove(const Options& options, const RemoveOptions& remove) {

@@ -90,10 +90,10 @@ def up(arguments):
     programs.install(arguments.build, suite, arguments.packages)
     remote.make_keys()
     files.make_disks(layout, arguments.empty)
-    files.make_own_disks(layout)
     files.lay_out_etc(layout, twinsite, arguments.empty)
     files.lay_out_nodes(layout)
     for node in layout.nodes.values():
+        files.make_own_disk(node)
         files.write(nodes.suite_file(node), suite + "\n")
     network.build(layout, programs.program(arguments.build, "lab-switch"), witness.third_places(layout))
     pdu.start(layout, programs.program(arguments.build, "pdu-simulator"))
@@ -220,6 +220,16 @@ def upgrade(arguments):
     say(f"{node.name} runs Debian {arguments.suite}")
 
 
+def replace(arguments):
+    """Another machine with the old name and addresses: all of its disks are empty."""
+    node = current().node(arguments.node)
+    power.switch(node, "off")
+    files.empty_disks(node)
+    power.switch(node, "on")
+    remote.wait_until_reachable(node, 60)
+    say(f"{node.name} is a new machine")
+
+
 def set_clock(arguments):
     """Each node's kernel keeps a clock of its own, read from the machine's at boot."""
     node = current().node(arguments.node)
@@ -302,6 +312,7 @@ def parser():
     command.add_argument("node")
     command.add_argument("suite")
     add_programs(command)
+    add("replace", replace, "a new machine with empty disks takes a node's place").add_argument("node")
     command = add("clock", set_clock, "set a node's clock wrong, or right again")
     command.add_argument("node")
     command.add_argument("seconds", type=int, nargs="?", default=0, help="how far off; 0 when left out")

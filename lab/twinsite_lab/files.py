@@ -41,6 +41,12 @@ def new_mirror(size_mib):
     return made
 
 
+def make_empty(path, size):
+    path.parent.mkdir(parents=True, exist_ok=True)
+    with open(path, "wb") as disk:
+        disk.truncate(size)
+
+
 def make_disks(layout, empty):
     """Both halves of a mirror begin as the same bytes: every guest's boot sector in its slice. EMPTY: as bought."""
     image = guest_image()
@@ -49,8 +55,7 @@ def make_disks(layout, empty):
         for node in volume.nodes:
             path = STATE / "disks" / f"{node}-{volume.name}.img"
             if empty:
-                with open(path, "wb") as disk:
-                    disk.truncate(volume.size_mib * 1024 * 1024)
+                make_empty(path, volume.size_mib * 1024 * 1024)
                 continue
             run("cp", "--sparse=always", new_mirror(volume.size_mib), path)
             with open(path, "r+b") as disk:
@@ -59,13 +64,16 @@ def make_disks(layout, empty):
                     disk.write(image)
 
 
-def make_own_disks(layout):
-    for node in layout.nodes.values():
-        path = own_disk(node)
-        path.parent.mkdir(parents=True, exist_ok=True)
-        with open(path, "wb") as disk:
-            disk.truncate(OWN_DISK_MIB * 1024 * 1024)
-        run("mke2fs", "-q", "-F", "-t", "ext4", "-m", "0", path)
+def make_own_disk(node):
+    make_empty(own_disk(node), OWN_DISK_MIB * 1024 * 1024)
+    run("mke2fs", "-q", "-F", "-t", "ext4", "-m", "0", own_disk(node))
+
+
+def empty_disks(node):
+    make_own_disk(node)
+    for name in node.disks:
+        path = STATE / "disks" / f"{node.name}-{name}.img"
+        make_empty(path, path.stat().st_size)
 
 
 def guest_disk(lun, volume):

@@ -123,12 +123,13 @@ void begin_first_generation(const Lun& lun, const std::vector<std::string>& node
     steps.push_back(drbdadm(home, fmt::format("wait for the other copy of {}", lun.name),
                             {"wait-connect", lun.name}));
     if (blank) {
+        // In one step: a mirror of which one volume has a generation is not new to the next run.
+        std::vector<std::string> words{"new-current-uuid", "--clear-bitmap"};
         for (const site::Volume& volume : lun.volumes) {
-            steps.push_back(drbdadm(home,
-                                    fmt::format("declare both copies of {} the same", lun.name),
-                                    {"new-current-uuid", "--clear-bitmap",
-                                     fmt::format("{}/{}", lun.name, lun.drbd_volume(volume))}));
+            words.push_back(fmt::format("{}/{}", lun.name, lun.drbd_volume(volume)));
         }
+        steps.push_back(drbdadm(home, fmt::format("declare both copies of {} the same", lun.name),
+                                std::move(words)));
     } else {
         steps.push_back(drbdadm(home, fmt::format("make this copy of {} the source", lun.name),
                                 {"primary", "--force", lun.name}));

@@ -3,13 +3,10 @@
 #include "tests/cluster/lab_session.hpp"
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 #include <gtest/gtest.h>
 
-#include <algorithm>
 #include <chrono>
 #include <string>
-#include <vector>
 
 namespace twinsite::lab {
 namespace {
@@ -32,50 +29,49 @@ void install_guests(Script& script) {
     }
 }
 
-/// Both storage hosts, in a topology of their own; the others stand behind them in the whole one.
-void begin_with_storage_hosts(Script& script, const std::string& first) {
-    std::string storage;
-    for (const std::string& node : script.stage().plan().luns.at("red").replicas) {
-        storage += fmt::format("{}\"{}\"", storage.empty() ? "" : ", ", node);
-    }
-    script.run(first,
-               fmt::format("cd /etc/twinsite && jq '.nodes as $all | .nodes = (reduce ({0}) as $n "
-                           "({{}}; .[$n] = $all[$n])) + $all' topology.json >whole.json && jq "
-                           "'.nodes |= with_entries(select(.key | IN({0})))' whole.json "
-                           ">topology.json",
-                           storage));
+/// On the admin's node. What it prints becomes part of the report.
+void type(Script& script, const std::string& command) {
+    const TimePoint began = script.stage().now();
+    const std::string said =
+        script.run(script.stage().plan().node_names.front(), command, seconds(1500));
+    script.tell(fmt::format("$ {} ({:.0f} s)\n{}", command,
+                            std::chrono::duration<double>(script.stage().now() - began).count(),
+                            said));
 }
 
-/// Killed at whatever moment, the same command goes on.
+/// Killed at each of its steps, the same command goes on.
+void type_until_done(Script& script, const std::string& arguments) {
+    type(script, fmt::format("/lab/source/kill-at-each-step twinsite {} --yes", arguments));
+}
+
+void must_be_refused(Script& script, const std::string& arguments, const std::string& words) {
+    type(script, fmt::format("! twinsite {} --yes >/tmp/said 2>&1 && grep -i '{}' /tmp/said",
+                             arguments, words));
+}
+
+/// First the storage hosts, then the others.
 EventResult deployed(Stage& stage) {
     Script script(stage);
     const std::string first = stage.plan().node_names.front();
-    begin_with_storage_hosts(script, first);
-    const std::string plan = script.run(first, "twinsite deploy", seconds(120));
-    script.must(plan.find("drbdadm create-md red") != std::string::npos,
-                "the commands are shown: " + plan);
-    script.run(first, "! pidof corosync");
-    for (const int killed_after : {3, 6, 9, 12}) {
-        const std::string end = script.run(
-            first, fmt::format("timeout -s KILL {} twinsite deploy --yes >/tmp/deploy 2>&1; "
-                               "tail -n 1 /tmp/deploy",
-                               killed_after));
-        script.tell(fmt::format("killed after {} s at \"{}\"", killed_after, end));
-    }
-    const TimePoint began = stage.now();
-    script.run(first, "twinsite deploy --yes >/tmp/deploy 2>&1 || { cat /tmp/deploy >&2; exit 1; }",
-               seconds(900));
-    script.tell(fmt::format("deployed {:.0f} s after the last kill",
-                            std::chrono::duration<double>(stage.now() - began).count()));
+    script.run(first, "cd /etc/twinsite && jq 'del(.nodes[\"rz1-b\", \"rz2-b\"])' topology.json "
+                      ">new && mv new topology.json");
+    script.run(first, "twinsite deploy | grep 'drbdadm create-md red' && ! pidof corosync");
+    type_until_done(script, "deploy");
     install_guests(script);
     await_home(script, seconds(180));
-    script.run(first, "cd /etc/twinsite && mv whole.json topology.json");
-    script.tell(script.run(first, "twinsite deploy --yes 2>&1 | grep -v ' ok '", seconds(600)));
-    script.run(first,
-               fmt::format("test $(crm_node -p | wc -w) = {}", stage.plan().node_names.size()));
-    // Nothing is left to be done, and every other node loses its power once.
-    script.tell(
-        script.run(first, "twinsite deploy --yes --test-fencing | grep -v ' ok '", seconds(1500)));
+    return script.done();
+}
+
+EventResult nodes_join(Stage& stage) {
+    Script script(stage);
+    type_until_done(
+        script,
+        "node add rz1-b like=rz1-a addr=10.77.1.12 addr=10.77.2.12 outlet=pdu-rz1:3 "
+        "outlet=pdu-rz1:4 "
+        "rz2-b like=rz2-a addr=10.77.1.22 addr=10.77.2.22 outlet=pdu-rz2:3 outlet=pdu-rz2:4");
+    script.run("rz2-b", "test $(crm_node -p | wc -w) = 4");
+    await_home(script, seconds(120));
+    script.must_not_restart();
     return script.done();
 }
 
@@ -86,6 +82,9 @@ protected:
 
 TEST_F(Deploy, empty_machines_become_a_cluster) {
     play({"deploy", "empty machines become a cluster", deployed});
+    if (!HasFailure()) {
+        play({"node-add", "two more machines join", nodes_join});
+    }
 }
 
 /// The cluster that the scenario before left, or a new one.
@@ -93,7 +92,7 @@ EventResult ready(Stage& stage) {
     Script script(stage);
     const std::string first = stage.plan().node_names.front();
     if (script.run(first, "pidof corosync || true").empty()) {
-        script.run(first, "twinsite deploy --yes", seconds(600));
+        type(script, "twinsite deploy --yes >/tmp/said");
         install_guests(script);
     }
     await_home(script, seconds(180));
@@ -110,8 +109,7 @@ constexpr const char* make_pool =
     ">/etc/lvm/lvmlocal.conf && modprobe loop && truncate -s 300M /var/spare && "
     "vgcreate vg0 $(losetup -f --show /var/spare)";
 
-/// The work of every day, while the guests count.
-EventResult every_day(Stage& stage) {
+EventResult pools_are_made(Stage& stage) {
     Script script(stage);
     const SitePlan& plan = stage.plan();
     const std::string first = plan.node_names.front();
@@ -122,40 +120,48 @@ EventResult every_day(Stage& stage) {
                                ">/tmp/new && cp /tmp/new /etc/twinsite/topology.json",
                                node));
     }
-    const auto told = [&](const std::string& command) {
-        script.tell(fmt::format("$ {}\n{}", command, script.run(first, command, seconds(400))));
-    };
-    told("twinsite check --live | grep -A 1 configuration-differs");
-    told("twinsite sync --yes");
+    type(script, "twinsite check --live | grep -A 1 configuration-differs");
+    type(script, "twinsite sync --yes");
     script.run(first, "! twinsite check --live | grep configuration-differs");
     // As after a run that was killed when the files were written: the engines have other values.
     script.run(first, "corosync-cmapctl -s totem.token u32 9999 && "
                       "drbdsetup disk-options $(drbdadm sh-minor red) --c-max-rate=11M");
-    told("twinsite sync --yes");
+    type(script, "twinsite sync --yes");
     script.run(first, "! corosync-cmapctl totem.token | grep 9999 && "
                       "! drbdsetup show red | grep -E 'c-max-rate.*(11M|11264k)' && "
                       "twinsite sync | grep 'have the same files'");
-    // Killed as soon as the file has it.
-    script.run(
-        first,
-        "twinsite lun add green --home rz1 --size-mib 32 --ip 10.77.2.103 --yes >/dev/null 2>&1 & "
-        "until grep -q green /etc/twinsite/topology.json; do sleep 0.1; done; kill -9 $!");
-    told("twinsite lun add green --home rz1 --size-mib 32 --ip 10.77.2.103 --yes");
-    script.run(first, "sed -e 's/<name>rot/<name>gras/' -e 's/<uuid>..../<uuid>abcd/' "
-                      "-e 's/:red/:green/' -e 's/10.77.2.101/10.77.2.103/' -e '/slice/d' -e "
-                      "'s/rot[.]log/gras.log/' "
-                      "/etc/twinsite/vm/rot.xml >/tmp/gras.xml");
-    told("twinsite vm add gras --config /tmp/gras.xml --lun green --yes");
-    told("twinsite lun grow green --size-mib 64 --yes");
+    return script.done();
+}
+
+EventResult every_day(Stage& stage) {
+    Script script(stage);
+    const std::string first = stage.plan().node_names.front();
+    must_be_refused(script, "lun add huge --home rz1 --size-mib 9999 --ip 10.77.2.104",
+                    "insufficient free space");
+    type(script, "twinsite lun remove huge --confirm huge --delete-data --yes");
+    type_until_done(script, "lun add green --home rz1 --size-mib 32 --ip 10.77.2.103 "
+                            "--second-ip 10.77.1.103");
+    script.run("rz2-b", "iscsi-inq iscsi://10.77.1.103/iqn.2026-11.com.example:green/0");
+    script.run(first, "truncate -s 99M /tmp/large");
+    must_be_refused(script, "vm add gras --like rot --lun green --image /tmp/large", "smaller");
+    type_until_done(script,
+                    "vm add gras --like rot --lun green --image /lab/state/guest/counter.bin");
+    script.await(seconds(60), "gras counts", [&]() -> std::string {
+        return script.lab().on(first, "grep -q '^3[.]' /lab/state/serial/*/gras.log") ? "" : "no";
+    });
+    type_until_done(script, "lun grow green --size-mib 64");
     script.run(first, "test $(blockdev --getsize64 $(drbdadm sh-dev green)) -ge 67108864");
-    told("twinsite volume add green/data --name-first system --size-mib 32 --yes");
+    type_until_done(script, "volume add green/data --name-first system --size-mib 32");
     script.run(first, "drbdadm role green | grep -c ^Primary | grep -x 2 && "
                       "drbdadm dstate green | grep -c ^UpToDate/UpToDate | grep -x 2 && "
                       "test -d /sys/kernel/config/target/iscsi/*:green/tpgt_1/lun/lun_1");
-    told("twinsite volume remove green/data --confirm green/data --delete-data --yes");
+    type(script, "twinsite volume grow green/data --size-mib 48 --yes");
+    script.run(first, "test $(blockdev --getsize64 $(drbdadm sh-dev green/1)) -ge 50331648");
+    type_until_done(script, "volume remove green/data --confirm green/data --delete-data");
     script.run(first, "! lvs vg0/green_data && drbdadm role green | wc -l | grep -x 1");
-    told("twinsite vm remove gras --confirm gras --yes");
-    told("twinsite lun remove green --confirm green --delete-data --yes");
+    script.run(first, "test $(cat /lab/state/serial/*/gras.log | grep -c -e boot -e error) = 1");
+    type_until_done(script, "vm remove gras --confirm gras");
+    type_until_done(script, "lun remove green --confirm green --delete-data");
     script.run(first, "! lvs vg0/green && ! test -e /etc/drbd.d/green.res");
     await_home(script, seconds(60));
     script.must_not_restart();
@@ -164,11 +170,12 @@ EventResult every_day(Stage& stage) {
 
 TEST_F(Deploy, luns_and_vms_come_and_go_while_guests_count) {
     have_a_cluster();
+    play({"sync", "the topology names pools, on every node", pools_are_made});
     play({"every-day", "LUNs and VMs come and go", every_day});
 }
 
-/// A host and a storage host reboot, and the guests do not notice. Then two hosts leave for good.
-EventResult every_year(Stage& stage) {
+/// A host and a storage host reboot, and the guests do not notice.
+EventResult reboots(Stage& stage) {
     Script script(stage);
     const SitePlan& plan = stage.plan();
     const std::string first = plan.node_names.front();
@@ -187,28 +194,34 @@ EventResult every_year(Stage& stage) {
     }
     script.must(script.run(other_storage, boots) != before, other_storage + " did not reboot");
     await_home(script, seconds(120));
-    std::vector<std::string> without_copies;
-    for (const std::string& node : plan.node_names) {
-        if (std::ranges::none_of(plan.luns, [&](const auto& lun) {
-                return std::ranges::count(lun.second.replicas, node) > 0;
-            })) {
-            without_copies.push_back(node);
-        }
-    }
-    script.tell(
-        script.run(first,
-                   fmt::format("twinsite node remove {} --confirm {} --yes 2>&1",
-                               fmt::join(without_copies, " "), fmt::join(without_copies, ",")),
-                   seconds(900)));
-    script.run(first, fmt::format("twinsite check --live; ! crm_mon -1 | grep {}",
-                                  without_copies.front()));
+    type(script, "twinsite deploy --yes --test-fencing | grep 'was fenced once'");
     script.must_not_restart();
     return script.done();
 }
 
-TEST_F(Deploy, nodes_reboot_and_leave_while_guests_count) {
+TEST_F(Deploy, nodes_reboot_while_guests_count) {
     have_a_cluster();
-    play({"every-year", "nodes reboot, and leave", every_year});
+    play({"reboots", "nodes reboot, and lose their power", reboots});
+}
+
+EventResult every_year(Stage& stage) {
+    Script script(stage);
+    type(script, "twinsite drain node rz2-a --yes --wait 300");
+    script.run("rz2-a", "systemctl disable --now pacemaker corosync", seconds(150));
+    script.must(script.lab().order({"replace", "rz2-a"}, seconds(120)), "a new machine");
+    type_until_done(script, "node replace rz2-a");
+    type(script, "twinsite undrain node rz2-a --yes");
+    await_home(script, seconds(300));
+    type_until_done(script, "node remove rz1-b rz2-b --confirm rz1-b,rz2-b");
+    script.run("rz2-a", "crm_mon -1 | grep '2 nodes configured'");
+    await_home(script, seconds(60));
+    script.must_not_restart();
+    return script.done();
+}
+
+TEST_F(Deploy, nodes_are_replaced_and_leave_while_guests_count) {
+    have_a_cluster();
+    play({"every-year", "a storage host is replaced, and two hosts leave", every_year});
 }
 
 } // namespace

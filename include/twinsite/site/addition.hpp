@@ -17,6 +17,7 @@ struct LunWish {
     std::int64_t size_mib = 0;
     std::string ip;                 ///< of its target; not for converged hosts
     std::vector<std::string> disks; ///< NODE:DEVICE, two; none: made in the nodes' pools
+    std::string second_ip{};        ///< in a second storage network; "" for none
 };
 
 /// Device, port and iqn are the next free ones; nodes, network and options those of the first LUN

@@ -156,6 +156,10 @@ Result<Lun> new_lun(const Topology& topology, const LunWish& wish) {
         return fail(wrong("--ip is missing: each LUN has an address of its own, which moves with "
                           "it"));
     }
+    if (!model->second_address.ip.empty() && wish.second_ip.empty()) {
+        return fail(wrong(fmt::format(
+            "--second-ip is missing: {} has an address in a second storage network", model->name)));
+    }
     Lun lun{.name = wish.name,
             .home = wish.home,
             .mirror = model->mirror,
@@ -165,7 +169,7 @@ Result<Lun> new_lun(const Topology& topology, const LunWish& wish) {
                      : model->members().size() > 2 ? disks_beside(topology, *model, wish.name)
                                                    : disks_in_pools(topology, model, wish.name));
     lun.volumes = {{.name = {},
-                    .number = 0,
+                    .number = model->target.implementation == "tgt" ? 1 : 0,
                     .size_mib = wish.size_mib,
                     .device = next_device(topology),
                     .replicas = std::move(disks)}};
@@ -173,6 +177,8 @@ Result<Lun> new_lun(const Topology& topology, const LunWish& wish) {
     if (!model->converged()) {
         lun.target.iqn = iqn_like(*model, wish.name);
         lun.address.ip = wish.ip;
+        lun.second_address = model->second_address;
+        lun.second_address.ip = wish.second_ip;
     }
     return lun;
 }

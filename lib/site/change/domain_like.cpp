@@ -18,6 +18,9 @@ bool is_disk(const Xml& device) {
 
 /// The disk of MODEL, on another volume.
 Xml disk_like(Xml disk, const Lun& lun, const Volume& volume) {
+    std::vector<Xml> login = disk.ensure("source").children;
+    std::erase_if(login,
+                  [](const Xml& part) { return part.name != "auth" && part.name != "initiator"; });
     std::erase_if(disk.children, [](const Xml& part) {
         return part.name == "source" || part.name == "backingStore" || part.name == "serial" ||
                part.name == "wwn";
@@ -30,6 +33,7 @@ Xml disk_like(Xml disk, const Lun& lun, const Volume& volume) {
         source.set("protocol", "iscsi");
         source.set("name", fmt::format("{}/{}", lun.target.iqn, volume.number));
         source.add({"host", {{"name", lun.address.ip}, {"port", "3260"}}, {}});
+        source.children.insert(source.children.end(), login.begin(), login.end());
     }
     disk.add(std::move(source));
     return disk;

@@ -76,7 +76,7 @@ TEST_F(VolumeCommands, the_same_command_again_finishes_an_interrupted_one) {
 TEST_F(VolumeCommands, what_has_changed_the_topology_goes_on_when_it_is_run_again) {
     const std::string said = run(R"(
         twice() {
-            touch /unreachable; twinsite "$@" --yes >/out 2>&1; rm /unreachable
+            touch /vanishes; twinsite "$@" --yes >/out 2>&1; rm /vanishes
             cmp -s /{etc,nodes/rz2-b}/twinsite/topology.json || echo -n "half done, "
             twinsite "$@" --yes >/out 2>&1
             cmp /{etc,nodes/rz2-b}/twinsite/topology.json && echo done || cat /out
@@ -88,6 +88,16 @@ TEST_F(VolumeCommands, what_has_changed_the_topology_goes_on_when_it_is_run_agai
         twinsite lun add green --home rz2 --size-mib 32 --ip 10.77.2.104 --yes; true)");
     EXPECT_EQ(said, "half done, done\nhalf done, done\nhalf done, done\n"
                     "twinsite: there is a LUN green already\n");
+}
+
+TEST_F(VolumeCommands, a_refused_addition_leaves_the_topology_as_it_was) {
+    const std::string said = run(R"(
+        cp /etc/twinsite/topology.json /before
+        flock /etc/twinsite/topology.json.lock twinsite $add
+        touch /unreachable; twinsite $add
+        cmp /before /etc/twinsite/topology.json && ! ls -d /run/twinsite-preview*)");
+    EXPECT_THAT(said, HasSubstr("another twinsite command is changing the cluster"));
+    EXPECT_THAT(said, HasSubstr("nothing was changed"));
 }
 
 TEST_F(VolumeCommands, nodes_come_in_pairs_and_none_is_replaced_that_may_have_the_newest_data) {

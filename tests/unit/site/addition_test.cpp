@@ -89,6 +89,18 @@ TEST_F(Addition, a_lun_takes_after_those_that_are_there) {
         findings, [](const Finding& finding) { return finding.severity == Severity::error; }));
 }
 
+TEST_F(Addition, a_lun_is_reached_as_the_others_are) {
+    for (Lun& lun : topology.luns) {
+        lun.second_address = {"10.77.4.101", 24, "storage1"};
+        lun.target.implementation = "tgt";
+    }
+    EXPECT_THAT(new_lun(topology, wish).error().message, HasSubstr("--second-ip is missing"));
+    wish.second_ip = "10.77.4.103";
+    const Lun lun = new_lun(topology, wish).value();
+    EXPECT_EQ(lun.second_address, (Address{"10.77.4.103", 24, "storage1"}));
+    EXPECT_EQ(lun.volumes.front().number, 1) << "tgt keeps 0 for itself";
+}
+
 TEST_F(Addition, disks_that_are_named_are_taken) {
     wish.disks = {"rz1-a:/dev/sdx", "rz2-a:/dev/sdy"};
     const auto lun = new_lun(topology, wish);
@@ -225,6 +237,15 @@ TEST_F(Addition, a_domain_like_another_shares_nothing_with_it) {
     for (const Finding& finding : check_domain(topology, *vm, domain)) {
         EXPECT_NE(finding.severity, Severity::error) << finding.problem;
     }
+}
+
+TEST_F(Addition, a_domain_logs_in_as_its_model_does) {
+    Xml model{"domain", {}, {}};
+    model.ensure("devices").ensure("disk").ensure("source").ensure("auth").set("username", "guest");
+    const Lun& lun = topology.luns.back();
+    const Xml domain = domain_like(
+        model, {.name = "neu", .lun = lun, .volume = lun.volumes.front()}, [] { return 1U; });
+    EXPECT_THAT(to_text(domain), HasSubstr("<auth username=\"guest\""));
 }
 
 } // namespace
