@@ -12,6 +12,7 @@
 #include <twinsite/deploy/plan.hpp>
 #include <twinsite/deploy/preflight.hpp>
 #include <twinsite/site/check.hpp>
+#include <twinsite/site/site_map.hpp>
 
 #include <fmt/format.h>
 
@@ -89,10 +90,24 @@ public:
         if (const auto tested = how_.test_fencing ? test_fencing() : Status(); !tested) {
             return report(options_, tested.error(), Exit::findings);
         }
-        return run_status(options_, {});
+        const Exit shown = run_status(options_, {});
+        return shown == Exit::findings && everything_runs() ? Exit::fine : shown;
     }
 
 private:
+    /// A new copy that is still being filled, or a LUN that waits for it, is no failure.
+    [[nodiscard]] bool everything_runs() const {
+        const auto live = look_at_cluster();
+        if (!live) {
+            return false;
+        }
+        const auto runs = [](const auto& entry) {
+            return entry.place == site::Place::home || entry.place == site::Place::away;
+        };
+        const auto map = site::map_sites(topology_, live->state);
+        return std::ranges::all_of(map.luns, runs) && std::ranges::all_of(map.vms, runs);
+    }
+
     [[nodiscard]] bool is_addition() const { return bool(how_.commit_addition); }
 
     Status judge() {
