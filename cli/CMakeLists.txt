@@ -1,13 +1,15 @@
 find_package(CLI11 REQUIRED)
 twinsite_program(
   twinsite OUTPUT twinsite DESTINATION ${CMAKE_INSTALL_BINDIR}
-  SOURCES added_vm.cpp apply.cpp arbiter_state.cpp arguments.cpp check.cpp command.cpp corosync_files.cpp deploy.cpp drain.cpp edited_topology.cpp explain.cpp fencing_secrets.cpp fleet.cpp go_live.cpp grow.cpp local_node.cpp import.cpp initiator_sessions.cpp inventory.cpp json.cpp live.cpp lun.cpp machines.cpp main.cpp maintain.cpp mirror_options.cpp misuse.cpp move.cpp named_disk.cpp names.cpp node.cpp node_comparison.cpp prediction.cpp progress.cpp removal.cpp render.cpp rolling.cpp resolve.cpp running_copies.cpp settle.cpp sbd_options.cpp status.cpp stop_first.cpp sync.cpp vm.cpp volume.cpp whatif.cpp whatif_live.cpp
+  SOURCES added_vm.cpp apply.cpp arbiter_state.cpp arguments.cpp check.cpp command.cpp corosync_files.cpp deploy.cpp drain.cpp edited_topology.cpp explain.cpp fencing_secrets.cpp fleet.cpp go_live.cpp grow.cpp local_node.cpp import.cpp initiator_sessions.cpp inventory.cpp json.cpp live.cpp lun.cpp machines.cpp main.cpp maintain.cpp mirror_options.cpp misuse.cpp move.cpp named_disk.cpp names.cpp node.cpp node_comparison.cpp prediction.cpp progress.cpp rehearse.cpp removal.cpp render.cpp rolling.cpp resolve.cpp running_copies.cpp settle.cpp sbd_options.cpp status.cpp stop_first.cpp sync.cpp vm.cpp volume.cpp whatif.cpp whatif_live.cpp
   LINK twinsite_arbiter twinsite_base twinsite_process twinsite_site twinsite_config twinsite_cluster twinsite_deploy twinsite_mirror CLI11::CLI11
        nlohmann_json::nlohmann_json)
 target_compile_definitions(
   twinsite PRIVATE TWINSITE_VERSION="${PROJECT_VERSION}"
                    TWINSITE_DRBD_HANDLER="${CMAKE_INSTALL_FULL_LIBEXECDIR}/twinsite/drbd-handler")
-install(FILES ${PROJECT_SOURCE_DIR}/examples/two-sites.json DESTINATION ${CMAKE_INSTALL_DOCDIR}/examples)
+set_source_files_properties(rehearse.cpp PROPERTIES COMPILE_DEFINITIONS
+  TWINSITE_REHEARSE="${CMAKE_INSTALL_FULL_LIBEXECDIR}/twinsite-lab/twinsite-rehearse")
+install(DIRECTORY ${PROJECT_SOURCE_DIR}/examples DESTINATION ${CMAKE_INSTALL_DOCDIR})
 install(FILES ${PROJECT_SOURCE_DIR}/share/topology.schema.json DESTINATION ${TWINSITE_DATA_DIR})
 install(DIRECTORY ${PROJECT_SOURCE_DIR}/share/monitoring DESTINATION ${TWINSITE_DATA_DIR})
 install(DIRECTORY ${PROJECT_SOURCE_DIR}/share/systemd/ DESTINATION lib/systemd/system)

@@ -1,6 +1,7 @@
 #include "cli/arguments.hpp"
 
 #include "cli/fleet.hpp"
+#include "cli/rehearse_arguments.hpp"
 
 #include <twinsite/base/table.hpp>
 
@@ -54,6 +55,10 @@ void describe_file_commands(CLI::App& app, Arguments& all) {
                      "From the cluster's present state, by Pacemaker's own scheduler");
     whatif->callback(
         [&all] { all.action = [&all] { return run_whatif(all.options, all.whatif); }; });
+
+    describe_rehearse(app, all.rehearse)->callback([&all] {
+        all.action = [&all] { return run_rehearse(all.options, all.words); };
+    });
 }
 
 void describe_import(CLI::App& app, Arguments& all) {

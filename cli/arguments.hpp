@@ -2,6 +2,7 @@
 #pragma once
 
 #include "cli/commands.hpp"
+#include "cli/rehearse.hpp"
 
 #include <CLI/CLI.hpp>
 #include <functional>
@@ -10,6 +11,7 @@
 namespace twinsite::cli {
 
 struct Arguments {
+    std::vector<std::string> words; ///< as they were given
     Options options;
     std::string output = "text";
     CheckOptions check;
@@ -30,6 +32,7 @@ struct Arguments {
     RemoveNodesOptions remove_nodes;
     MaintainOptions maintain;
     WhatIfOptions whatif;
+    RehearseOptions rehearse;
     StatusOptions status;
     MoveOptions move;
     DrainOptions drain;

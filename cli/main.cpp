@@ -55,6 +55,7 @@ Exit carry_out(const CLI::App& app, const Arguments& arguments) {
 int run(int argc, char** argv) {
     const std::vector<std::string> words(argv + 1, argv + std::max(argc, 1));
     Arguments arguments;
+    arguments.words = words;
     arguments.options.command_line = join(words, " ");
     CLI::App app{"Site affinity for a two-site Pacemaker cluster"};
     describe(app, arguments);

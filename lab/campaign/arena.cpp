@@ -11,8 +11,8 @@ using std::chrono::seconds;
 Status Arena::bring_up() {
     lab_ = std::make_unique<LabControl>(TWINSITE_LAB_FOLDER "/lab", build_);
     if (!attach_) {
-        fmt::print("bringing a lab up\n");
         std::fflush(stdout);
+        fmt::print(stderr, "bringing a lab up\n");
         TRY(lab_->up(options_));
     }
     const auto plan = TRY(read_site_plan(LabControl::state_folder() / "topology.json"));

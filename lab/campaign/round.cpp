@@ -11,10 +11,6 @@ namespace twinsite::lab {
 
 namespace {
 
-double seconds_between(TimePoint from, TimePoint until) {
-    return std::chrono::duration<double>(until - from).count();
-}
-
 void judge_guests(Stage& stage, TimePoint began, RoundResult& result) {
     using Kind = Finding::Kind;
     for (const std::string& guest : stage.plan().guest_names()) {

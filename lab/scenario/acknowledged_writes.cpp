@@ -2,6 +2,8 @@
 
 #include <twinsite/base/text.hpp>
 
+#include <fmt/format.h>
+
 #include <algorithm>
 
 namespace twinsite::lab {
@@ -11,9 +13,6 @@ namespace {
 /// No live migration goes there and back in less: a guest heard on A, B and A again within this
 /// time runs on both.
 constexpr std::chrono::milliseconds fastest_round_trip{2000};
-
-/// Seconds; a guest writes every 220 ms, and a busy machine makes it wait longer.
-constexpr double noticed_pause = 2;
 
 double seconds(TimePoint::duration duration) {
     return std::chrono::duration<double>(duration).count();
@@ -126,6 +125,24 @@ GuestReport judge(const GuestHistory& history, TimePoint from, TimePoint until) 
         judge.hear(line);
     }
     return judge.finish();
+}
+
+double seconds_between(TimePoint from, TimePoint until) {
+    return seconds(until - from);
+}
+
+std::vector<std::string> harm_done(const std::string& guest, const GuestReport& report) {
+    std::vector<std::string> harm;
+    if (report.lost_writes != 0) {
+        harm.push_back(fmt::format("{} lost {} acknowledged writes", guest, report.lost_writes));
+    }
+    if (report.run_twice > 0) {
+        harm.push_back(fmt::format("{} ran twice for {:.1f} s", guest, report.run_twice));
+    }
+    if (report.io_errors != 0) {
+        harm.push_back(fmt::format("{} saw {} I/O errors", guest, report.io_errors));
+    }
+    return harm;
 }
 
 } // namespace twinsite::lab

@@ -27,6 +27,11 @@ using GuestHistory = std::vector<GuestLine>;
 /// "123." is acknowledged write 123, "boot" a cold start; a line that died half-way is nothing.
 bool parse_guest_line(std::string_view text, GuestLine& line);
 
+/// Seconds; a guest writes every 220 ms, and a busy machine makes it wait longer.
+inline constexpr double noticed_pause = 2;
+
+double seconds_between(TimePoint from, TimePoint until);
+
 /// What happened to one guest between two moments.
 struct GuestReport {
     double longest_pause = 0;      ///< seconds without an acknowledged write, up to the end
@@ -41,5 +46,8 @@ struct GuestReport {
 };
 
 GuestReport judge(const GuestHistory& history, TimePoint from, TimePoint until);
+
+/// What must never happen, a sentence each: writes lost, run twice, I/O errors.
+std::vector<std::string> harm_done(const std::string& guest, const GuestReport& report);
 
 } // namespace twinsite::lab

@@ -179,19 +179,12 @@ EventResult perform(const Event& event, Stage& stage) {
     result.title = event.title;
     result.seconds = std::chrono::duration<double>(ended - began).count();
     for (const std::string& guest : stage.plan().guest_names()) {
-        const GuestReport report = judge(stage.history(guest), began, ended);
-        if (report.lost_writes != 0 && !result.loss_accepted.contains(guest)) {
-            result.failures.push_back(
-                fmt::format("{} lost {} acknowledged writes", guest, report.lost_writes));
+        GuestReport report = result.guests[guest] = judge(stage.history(guest), began, ended);
+        if (result.loss_accepted.contains(guest)) {
+            report.lost_writes = 0;
         }
-        if (report.run_twice > 0) {
-            result.failures.push_back(
-                fmt::format("{} ran twice for {:.1f} s", guest, report.run_twice));
-        }
-        if (report.io_errors != 0) {
-            result.failures.push_back(fmt::format("{} saw {} I/O errors", guest, report.io_errors));
-        }
-        result.guests[guest] = report;
+        const auto harm = harm_done(guest, report);
+        result.failures.insert(result.failures.end(), harm.begin(), harm.end());
     }
     return result;
 }

@@ -38,7 +38,7 @@ Result<std::string> LabControl::up(const std::vector<std::string>& options) {
         words.insert(words.end(), {"--build", build_.string()});
     }
     words.insert(words.end(), options.begin(), options.end());
-    return lab(std::move(words), seconds(600));
+    return lab(std::move(words), seconds(1800));
 }
 
 Status LabControl::down() {

@@ -13,7 +13,7 @@ from xml.etree import ElementTree
 
 from . import files, keeper, network, pdu, power, programs, remote, root, witness
 from . import node as nodes
-from .layout import COMMAND, INSTALLED, NETWORKS, SOURCE, STATE, LabError, Layout, current
+from .layout import COMMAND, INSTALLED, NETWORKS, NODE_MIB, SOURCE, STATE, LabError, Layout, current
 
 SLOW_BOOT = 30  # seconds from power on; 5 to 15 are usual
 
@@ -72,6 +72,17 @@ def in_parallel(function, items):
         list(pool.map(function, items))
 
 
+def check(arguments):
+    """Whether one more lab can come up, without ending anybody's."""
+    if keeper.is_at_work():
+        raise LabError(f"another lab is up on this machine: {COMMAND} down")
+    available = int(Path("/proc/meminfo").read_text().partition("MemAvailable:")[2].split()[0]) // 1024
+    if available < arguments.memory_mib:
+        raise LabError(f"these nodes and guests need {arguments.memory_mib} MiB of memory, and {available} are available")
+    if arguments.etcd:
+        witness.find_etcd()
+
+
 def up(arguments):
     began = time.monotonic()
     twinsite = programs.program(arguments.build, "twinsite")
@@ -85,6 +96,8 @@ def up(arguments):
     (STATE / "pids" / "up").write_text(f"{os.getpid()}\n")
     keeper.start(arguments.owner, arguments.seconds, SOURCE / "lab")
     lay_out_topology(arguments)
+    if arguments.node_mib:
+        NODE_MIB.write_text(f"{arguments.node_mib}\n")
     layout = current()
     say(f"laying out {len(layout.nodes)} nodes, {len(layout.luns)} LUNs, {len(layout.vms)} guests")
     programs.install(arguments.build, suite, arguments.packages)
@@ -102,22 +115,22 @@ def up(arguments):
     powered = time.monotonic()
     for node in layout.nodes.values():
         power.supply(node)
-    in_parallel(lambda node: remote.wait_until_reachable(node, 60), layout.nodes.values())
+    in_parallel(lambda node: remote.wait_until_reachable(node, max(60, 15 * len(layout.nodes))), layout.nodes.values())
     say(f"all nodes booted ({time.monotonic() - began:.0f} s)")
     if time.monotonic() - powered > SLOW_BOOT:
         say("nodes are slow on this machine: Corosync and Pacemaker may miss their deadlines; lab/node-cost tells why")
     if not arguments.bare and not arguments.empty:
-        wait_for_cluster(layout)
+        wait_for_cluster(layout, max(180, 30 * len(layout.nodes)))
         say(f"the cluster has formed ({time.monotonic() - began:.0f} s)")
         first = next(iter(layout.nodes.values()))
         print(remote.call(first, "twinsite", "apply", "--yes", timeout=60).stdout, end="", flush=True)
-        wait_until_settled(first, arguments.settle or max(180, 30 * len(layout.luns)))
+        wait_until_settled(first, arguments.settle or max(180, 30 * len(layout.luns), 30 * len(layout.nodes)))
     say(f"up after {time.monotonic() - began:.0f} s; it ends by itself in {arguments.seconds // 60} minutes")
 
 
 def lay_out_topology(arguments):
     if not (arguments.majority or arguments.arbitrated or arguments.two_feeds):
-        shutil.copy(arguments.topology, STATE / "topology.json")
+        shutil.copyfile(arguments.topology, STATE / "topology.json")
         return
     topology = json.loads(Path(arguments.topology).read_text())
     if arguments.majority or arguments.arbitrated:
@@ -144,7 +157,7 @@ def view_of(node):
     return dc.get("name") if dc is not None else None, frozenset(entry.get("name") for entry in members)
 
 
-def wait_for_cluster(layout, timeout=180):
+def wait_for_cluster(layout, timeout):
     """Until all nodes agree: one DC, and everybody has joined it. Before that a change could be lost in a merge."""
     deadline = time.monotonic() + timeout
     while True:
@@ -199,7 +212,7 @@ def switch_power(arguments):
         say(f"{arguments.node}: {arguments.action}")
         return
     layout = current()
-    chosen = [node for node in layout.nodes.values() if arguments.node in (node.name, node.site, "all")]
+    chosen = [node for node in layout.nodes.values() if {node.name, node.site, "all"} & set(arguments.node.split(","))]
     if not chosen:
         raise LabError(f"there is no node, site or PDU {arguments.node}: {', '.join(layout.nodes)}")
     in_parallel(lambda node: power.switch(node, arguments.action), chosen)
@@ -291,12 +304,17 @@ def parser():
                          help='isolation policy "arbitrated": an etcd at a third place, watchdogs')
     command.add_argument("--two-feeds", action="store_true",
                          help="nodes with two supplies take the second from a second PDU of their site")
+    command.add_argument("--node-mib", type=int,
+                         help="memory of each node; guests are tiny then, and the topology's sizes only place them")
     command.add_argument("--bare", action="store_true", help="nodes and their cluster, nothing in it")
     command.add_argument("--empty", action="store_true",
                          help="machines with packages and empty disks, for `twinsite deploy` on the first")
     command.add_argument("--owner", type=int, default=0, help="end the lab when this process ends")
     command.add_argument("--for", dest="seconds", type=int, default=4 * 3600, help="end the lab after so many seconds")
-    command.add_argument("--settle", type=int, help="seconds to wait for the resources: 30 for each LUN, 180 at least")
+    command.add_argument("--settle", type=int, help="seconds to wait for the resources: 30 for each LUN or node, 180 at least")
+    command = add("check", check, "whether a lab can come up here")
+    command.add_argument("--memory-mib", type=int, default=4096)
+    command.add_argument("--etcd", action="store_true", help='for the isolation policy "arbitrated"')
     add("down", lambda arguments: down(), "end it completely")
     command = add("exec", exec_on, "run a command on a node")
     command.add_argument("node")
@@ -306,7 +324,7 @@ def parser():
         command.add_argument("node", nargs="?", help="a node, or witness; the sites when left out")
         command.add_argument("network", nargs="?", help="cluster or storage; of the witness a site")
     command = add("power", switch_power, "pull a node's plug and the like; hang or resume a PDU")
-    command.add_argument("node", help="a node, a site, all (a black-out), or a PDU")
+    command.add_argument("node", help="nodes (with commas), a site, all (a black-out), or a PDU")
     command.add_argument("action", choices=("off", "on", "reset", "hang", "resume"))
     command = add("upgrade", upgrade, "a node gets another Debian, keeps /etc and /var, and boots")
     command.add_argument("node")

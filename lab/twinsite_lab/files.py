@@ -1,14 +1,16 @@
 """What is laid out for the nodes: disks with guests on them, and configuration files."""
 
 import secrets
+import shlex
 import uuid
 
+from . import addresses, root, witness
 from . import pdu as pdus
-from . import root
 from .layout import CACHE, GUEST_OFFSET, OWN_DISK, SOURCE, STATE, LabError, device_of
 from .node import own_disk
 from .process import run
 
+SMALL_GUEST_MIB = 16
 OWN_DISK_MIB = 1024  # sparse
 # Nobody may rely on equal or whole-hour offsets: one east of UTC, one far east, one west, and UTC.
 TIME_ZONES = ("Europe/Berlin", "Asia/Kolkata", "America/St_Johns", "UTC")
@@ -87,12 +89,13 @@ def guest_disk(lun, volume):
 
 def guest_xml(layout, name):
     vm = layout.vms[name]
+    memory_mib = SMALL_GUEST_MIB if layout.node_mib else vm["memory_mib"]
     disk = vm["luns"][0]
     lun = layout.luns[disk.split("/")[0]]
     values = {
-        "NAME": name, "UUID": uuid.uuid5(NAMES, name), "MEMORY": vm["memory_mib"], **guest_disk(lun, layout.volumes[disk]),
+        "NAME": name, "UUID": uuid.uuid5(NAMES, name), "MEMORY": memory_mib, **guest_disk(lun, layout.volumes[disk]),
         "OFFSET": GUEST_OFFSET * (guests_on(layout, disk).index(name) + 1), "SIZE": GUEST_OFFSET,
-        "ODD_KIB": vm["memory_mib"] * 1024 + 8,
+        "ODD_KIB": memory_mib * 1024 + 8,
     }  # fmt: skip
     text = (SOURCE / "config" / "guest.xml.in").read_text()
     for key, value in values.items():
@@ -136,8 +139,10 @@ def lay_out_nodes(layout):
     for node in layout.nodes.values():
         identity = uuid.uuid5(NAMES, "host-" + node.name)
         values = {
-            "STATE": STATE, "MANAGEMENT": node.management, "CLUSTER": node.cluster, "STORAGE": node.storage,
+            "STATE": STATE, "MANAGEMENT": node.management,
+            "DISK_ALIASES": shlex.quote(" ".join(f"{device}:{alias}" for alias, device in node.aliases.items())),
             "HOST_UUID": identity, "MACHINE_ID": identity.hex, "TIME_ZONE": TIME_ZONES[node.number % len(TIME_ZONES)],
             "LOOP_DISKS": ",".join(f"{device_of(index)}:{name}" for index, name in enumerate(node.disks) if index >= OWN_DISK),
         }  # fmt: skip
         write(STATE / "nodes" / f"{node.name}.env", "".join(f"{key}={value}\n" for key, value in values.items()))
+        write(STATE / "nodes" / f"{node.name}.ip", addresses.commands(layout, node, witness.address_of(layout)))

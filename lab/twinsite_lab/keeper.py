@@ -19,6 +19,13 @@ def start(owner, seconds, entry):
     (STATE / "pids" / "keeper").write_text(f"{process.pid}\n")
 
 
+def is_at_work():
+    try:
+        return b"keep" in Path(f"/proc/{int((STATE / 'pids' / 'keeper').read_text())}/cmdline").read_bytes().split(b"\0")
+    except (OSError, ValueError):
+        return False
+
+
 def end_the_bringing_up():
     """This lab's `lab up` may still be at work when its owner dies; it must not go on with somebody else's lab."""
     try:

@@ -14,9 +14,11 @@ CACHE = Path(os.environ.get("TWINSITE_CACHE", "/var/cache/twinsite"))
 NAME = "twinsite" + (f".{os.environ['TWINSITE_LAB']}" if os.environ.get("TWINSITE_LAB") else "")
 STATE = Path(f"/var/tmp/{NAME}-lab")
 
-MANAGEMENT = "10.77.3"
+MANAGEMENT = "198.18.77"  # RFC 2544: for tests, so in nobody's topology
 MACHINE_ADDRESS = MANAGEMENT + ".1"  # the lab's side of the management network
 GUEST_OFFSET = 1024 * 1024  # of the first guest's slice in a LUN, and their distance
+SNMP = 161
+NODE_MIB = STATE / "node-mib"  # there when the topology's memory is only for placing VMs
 NETWORKS = ("cluster", "storage")  # those that faults touch
 ALL_NETWORKS = ("management", *NETWORKS)
 OWN_DISK = 15  # the last of the sixteen disks that user-mode Linux has; the LUNs' come from 0 on
@@ -42,6 +44,7 @@ class Node:
     memory_mib: int
     disks: list = field(default_factory=list)  # names of volumes, in the order of /dev/ubda, /dev/ubdb, ...
     outlets: list = field(default_factory=list)  # (PDU, outlet)
+    aliases: dict = field(default_factory=dict)  # what the topology calls a disk -> the device that it is
 
     def mac(self, network):
         number = zlib.crc32(self.name.encode()) & 0xFFFF
@@ -53,6 +56,7 @@ class Pdu:
     name: str
     site: str
     address: str
+    port: int
 
 
 @dataclass
@@ -70,7 +74,7 @@ def volumes_of(lun, spec):
     only = {**spec["mirror"], "number": spec.get("target", {}).get("lun", 0), "size_mib": spec.get("size_mib")}
     return {
         f"{lun}/{name}" if name else lun: Volume(
-            f"{lun}-{name}" if name else lun, said["number"], said["device"], said["nodes"], said["size_mib"]
+            f"{lun}-{name}" if name else lun, said.get("number", 0), said["device"], said["nodes"], said["size_mib"]
         )
         for name, said in spec.get("volumes", {"": only}).items()
     }
@@ -81,6 +85,7 @@ class Layout:
         self.path = Path(path)
         self.topology = json.loads(self.path.read_text())
         self.sites = list(self.topology["sites"])
+        self.node_mib = int(NODE_MIB.read_text()) if NODE_MIB.exists() else None
         self.nodes = {}
         for index, (name, spec) in enumerate(self.topology["nodes"].items()):
             self.nodes[name] = Node(
@@ -90,11 +95,12 @@ class Layout:
                 cluster=spec["addresses"]["cluster"][0],
                 storage=spec["addresses"].get("storage", ""),
                 management=f"{MANAGEMENT}.{11 + index}",
-                memory_mib=spec.get("memory_mib", 640),
+                memory_mib=self.node_mib or spec.get("memory_mib", 640),
                 outlets=[(supply["pdu"], supply["outlet"]) for supply in spec.get("power", [])],
             )
         self.pdus = {
-            name: Pdu(name, spec["site"], spec["address"]) for name, spec in self.topology.get("pdus", {}).items()
+            name: Pdu(name, spec["site"], spec["address"], spec.get("port", SNMP))
+            for name, spec in self.topology.get("pdus", {}).items()
         }
         self.luns = self.topology.get("luns", {})
         self.vms = self.topology.get("vms", {})
@@ -105,7 +111,9 @@ class Layout:
             for node, device in volume.nodes.items():
                 disks = self.nodes[node].disks
                 expected = device_of(len(disks))
-                if device != expected:
+                if not device.startswith(("/dev/ubd", "/dev/loop")):
+                    self.nodes[node].aliases[device] = expected
+                elif device != expected:
                     raise LabError(f"{self.path}: {name} on {node} must be {expected} in the lab, not {device}")
                 disks.append(volume.name)
 

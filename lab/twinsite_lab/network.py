@@ -10,7 +10,6 @@ import time
 from .layout import ALL_NETWORKS, MACHINE_ADDRESS, NETWORKS, STATE, LabError
 
 FOLDER = STATE / "wires"
-SNMP = 161
 SSH = 22
 
 
@@ -43,7 +42,7 @@ def plan(layout, third_places):
         for network in ALL_NETWORKS
     ]
     for number, (pdu, port) in enumerate(zip(layout.pdus.values(), free_ports(len(layout.pdus), socket.SOCK_DGRAM))):
-        device = {"address": pdu.address, "port": SNMP, "loopback_port": port}
+        device = {"address": pdu.address, "port": pdu.port, "loopback_port": port}
         ports.append({"name": pdu.name, "network": "cluster", "sites": [pdu.site], "mac": f"02:77:ff:00:00:{number:02x}",
                       "device": device})  # fmt: skip
     for name, mac in third_places.items():

@@ -14,7 +14,7 @@ WRITE_COMMUNITY = "lab-write"
 
 
 def secret_of(pdu, spec):
-    return f"lab-secret-of-{pdu}"
+    return f"lab-secret-of-{pdu}" if spec.get("snmp", {}).get("version", "3") == "3" else WRITE_COMMUNITY
 
 
 def start(layout, simulator):
@@ -26,11 +26,13 @@ def start(layout, simulator):
         secret.write_text(secret_of(pdu.name, spec) + "\n")
         secret.chmod(0o600)
         snmp = spec.get("snmp", {})
+        model = spec.get("model", "auto")
+        outlets = [int(number) for node in layout.nodes.values() for name, number in node.outlets if name == pdu.name]
         command = [
-            str(simulator), "--name", pdu.name, "--model", spec.get("simulate", "apc-rpdu2"), "--outlets", "8",
-            "--listen", f"127.0.0.1:{network.snmp_port(pdu)}",
+            str(simulator), "--name", pdu.name, "--model", "apc-rpdu2" if model == "auto" else model,
+            "--outlets", str(max([8, *outlets])), "--listen", f"127.0.0.1:{network.snmp_port(pdu)}",
             "--state", str(folder), "--community-read", READ_COMMUNITY, "--community-write", WRITE_COMMUNITY,
-            "--v3-user", f"{snmp.get('user', 'fencer')},{snmp.get('auth', 'SHA-256')},{snmp.get('priv', 'AES')},{secret}",
+            "--v3-user", f"{snmp.get('user', 'fencer')},{snmp.get('auth', 'none')},{snmp.get('priv', 'none')},{secret}",
             "--on-change", str(SOURCE / "outlet-changed"),
         ]  # fmt: skip
         with open(folder / "log", "ab") as log:

@@ -3,9 +3,10 @@
 import shutil
 import subprocess
 import time
+from urllib.parse import urlsplit
 
 from . import kernel, network, root
-from .layout import CACHE, SOURCE, STATE, LabError
+from .layout import CACHE, INSTALLED, SOURCE, STATE, LabError
 
 NAME = "witness"
 MAC = "02:77:fe:00:00:01"
@@ -18,7 +19,7 @@ MEMORY_MIB = 512
 # What lab/node/boot runs instead of the services of a host. It says when it serves.
 COMMAND = f"""\
 mkdir -p /run/corosync-qnetd
-corosync-qnetd -f -s off -l {ADDRESS} &
+corosync-qnetd -f -s off -l $ADDRESS &
 until ss -Hltn | grep -q ':{PORT} '; do sleep 0.1; done
 touch /lab/own/serves
 wait
@@ -29,7 +30,7 @@ wait
 ETCD_COMMAND = f"""\
 mkdir -p /tmp/etcd
 GOMAXPROCS=1 /lab/own/etcd --name witness --data-dir /tmp/etcd \
-    --listen-client-urls http://{ADDRESS}:{ETCD_PORT} --advertise-client-urls http://{ADDRESS}:{ETCD_PORT} &
+    --listen-client-urls http://$ADDRESS:{ETCD_PORT} --advertise-client-urls http://$ADDRESS:{ETCD_PORT} &
 until ss -Hltn | grep -q ':{ETCD_PORT} '; do sleep 0.1; done
 touch /lab/own/serves
 wait
@@ -41,17 +42,23 @@ def is_etcd(layout):
 
 
 def address_of(layout):
-    return layout.topology.get("witness", {}).get("address") or (is_etcd(layout) and ADDRESS)
+    said = layout.topology.get("witness", {})
+    return urlsplit(said["etcd"][0]).hostname if is_etcd(layout) else said.get("address")
+
+
+def find_etcd():
+    program = shutil.which("etcd", path=f"{CACHE / 'bin'}:/usr/local/bin:/usr/bin")
+    if not program:
+        raise LabError("the policy arbitrated needs an etcd on this machine: "
+                       + ("apt install etcd-server" if INSTALLED else "./run setup fetches one"))  # fmt: skip
+    return program
 
 
 def lay_out(layout, own):
     if not is_etcd(layout):
         (own / "command").write_text(COMMAND)
         return
-    program = shutil.which("etcd", path=f"{CACHE / 'bin'}:/usr/local/bin:/usr/bin")
-    if not program:
-        raise LabError("the policy arbitrated needs an etcd on this machine: ./run setup fetches one")
-    shutil.copy(program, own / "etcd")
+    shutil.copy(find_etcd(), own / "etcd")
     (own / "command").write_text(ETCD_COMMAND)
 
 
@@ -65,7 +72,8 @@ def start(layout):
     own = STATE / "node" / NAME
     own.mkdir(parents=True)
     lay_out(layout, own)
-    (STATE / "nodes" / f"{NAME}.env").write_text(f"CLUSTER={ADDRESS}\n")
+    (STATE / "nodes" / f"{NAME}.env").write_text(f"export ADDRESS={address_of(layout)}\n")
+    (STATE / "nodes" / f"{NAME}.ip").write_text(f"address add {address_of(layout)} dev cluster0\nroute add default dev cluster0\n")
     linux = kernel.ensure()
     command = [
         *linux.command(len(layout.nodes)), f"umid=twinsite-{NAME}", f"uml_dir={STATE}/uml", f"mem={MEMORY_MIB}M",

@@ -1,5 +1,7 @@
 #include "lib/process/spawn.hpp"
 
+#include <twinsite/process/hand_over.hpp>
+
 #include <fcntl.h>
 #include <fmt/format.h>
 #include <unistd.h>
@@ -42,6 +44,12 @@ std::vector<char*> pointers_to(const std::vector<std::string>& words) {
 }
 
 } // namespace
+
+Error hand_over_to(const std::vector<std::string>& argv) {
+    const std::vector<char*> words = pointers_to(argv);
+    ::execv(argv.front().c_str(), words.data());
+    return error_from_errno(errno, argv.front());
+}
 
 Result<Pipe> make_pipe() {
     std::array<int, 2> ends{};

@@ -1,0 +1,27 @@
+// An admin's topology as the lab can run it. Pure.
+#pragma once
+
+#include <twinsite/base/result.hpp>
+#include <twinsite/site/topology.hpp>
+
+#include <cstdint>
+#include <set>
+#include <string>
+
+namespace twinsite::lab {
+
+struct Miniature {
+    /// It keeps the memory of hosts and VMs as numbers, so Pacemaker places as it really would.
+    site::Topology topology;
+    std::int64_t node_mib = 0;         ///< what each node really gets
+    std::set<std::string> stand_ins{}; ///< a sentence on each thing that is not as in the file
+
+    /// Of the machine that runs it.
+    [[nodiscard]] std::int64_t needed_mib() const;
+};
+
+/// REAL under POLICY, with the witness and watchdogs that this needs. Error conflict: what the lab
+/// cannot stand in for.
+Result<Miniature> scale_down(const site::Topology& real, site::Isolation policy);
+
+} // namespace twinsite::lab
