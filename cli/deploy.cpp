@@ -67,16 +67,17 @@ public:
             return report(options_, joined.error().in("not finished, run it again"),
                           Exit::findings);
         }
-        // What runs takes its new files first, or refuses them.
-        if (changes_what_runs()) {
-            if (const Exit synced = run_sync(options_, true); synced != Exit::fine) {
-                return synced;
-            }
-            machines_.look(Machines::Scope::everything);
-        }
         const bool new_cluster =
             std::none_of(machines_.reports().begin(), machines_.reports().end(),
                          [](const auto& report) { return report.second.cluster_runs; });
+        // What runs takes its new files first, or refuses them: also those that an interrupted
+        // run has written, and not told DRBD or Corosync of.
+        if (!new_cluster) {
+            if (const Exit synced = run_sync(options_, true); synced != Exit::fine) {
+                return synced;
+            }
+            machines_.look(Machines::Scope::storage);
+        }
         if (const auto done = prepare_nodes(); !done) {
             return report(options_, done.error().in("not finished, run it again"), Exit::findings);
         }
@@ -128,13 +129,6 @@ private:
                    : fail(ErrorKind::conflict, "the machines are not ready; nothing was changed");
     }
 
-    [[nodiscard]] bool changes_what_runs() const {
-        return std::any_of(
-            machines_.reports().begin(), machines_.reports().end(), [](const auto& report) {
-                return report.second.cluster_runs && !report.second.differing.empty();
-            });
-    }
-
     /// Running mirrors take the volumes that the topology has more.
     Status join_volumes() {
         auto steps = TRY(steps_to_join(machines_, topology_));
@@ -142,11 +136,11 @@ private:
             if (const auto pools = deploy::pool_steps(topology_, machines_.reports());
                 !pools.empty()) {
                 TRY(machines_.take(pools));
-                machines_.look(Machines::Scope::everything);
+                machines_.look(Machines::Scope::storage);
                 steps = TRY(steps_to_join(machines_, topology_)); // what is on the new disks
             }
             TRY(machines_.take(steps));
-            machines_.look(Machines::Scope::everything);
+            machines_.look(Machines::Scope::storage);
         }
         return machines_.take(deploy::promotion_steps(topology_, machines_.reports()));
     }

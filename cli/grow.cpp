@@ -57,7 +57,7 @@ std::vector<Step> tell_guests(const site::Topology& topology, const NamedDisk& d
 }
 
 Status grow(Machines& machines, const site::Topology& topology, const NamedDisk& disk) {
-    machines.look(Machines::Scope::everything);
+    machines.look(Machines::Scope::storage);
     if (!machines.silent().empty()) {
         return fail(ErrorKind::unreachable, fmt::format("{}: {}", machines.silent().begin()->first,
                                                         machines.silent().begin()->second));

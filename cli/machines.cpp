@@ -52,8 +52,11 @@ void Machines::look(Scope scope) {
     std::map<std::string, Errand> errands;
     for (const site::Node& node : topology_.nodes) {
         deploy::Questions questions;
-        if (scope == Scope::everything) {
+        if (scope != Scope::files) {
             questions = deploy::questions_for(topology_, node);
+        }
+        if (scope != Scope::everything) {
+            questions.addresses.clear();
         }
         questions.files = files_.at(node.name);
         errands[node.name] = {.write = {}, .run = {}, .look = std::move(questions)};

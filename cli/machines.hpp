@@ -28,7 +28,8 @@ public:
     /// to be copied is not here.
     Status collect_files();
 
-    enum class Scope { files, everything };
+    /// Each includes those before it. The last pings every address of every other node.
+    enum class Scope { files, storage, everything };
     /// Ask every node at the same time. Those that did not answer are in silent() afterwards.
     void look(Scope scope);
     [[nodiscard]] const deploy::Reports& reports() const { return reports_; }

@@ -27,7 +27,7 @@ public:
         if (const auto collected = machines_.collect_files(); !collected) {
             return report(options_, collected.error(), Exit::usage);
         }
-        machines_.look(Machines::Scope::everything);
+        machines_.look(Machines::Scope::storage);
         const bool all_same = show_differences();
         for (const auto& [node, why] : machines_.silent()) {
             fmt::print(stderr, "{}: {}\n", node, why);

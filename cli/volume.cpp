@@ -106,7 +106,7 @@ Status let_go(const Options& options, const site::Topology& before, const NamedD
     std::erase(lun.volumes, *disk.volume);
     Machines machines(options, after);
     TRY(machines.collect_files());
-    machines.look(Machines::Scope::everything);
+    machines.look(Machines::Scope::storage);
     auto copies = TRY(running_copies(machines, lun));
     TRY(take_when_free(machines, deploy::leaving_steps(lun, *disk.volume, std::move(copies))));
     return delete_data ? machines.take(deploy::deletion_steps(before, *disk.volume)) : Status();

@@ -42,6 +42,7 @@ void type(Script& script, const std::string& command) {
 /// Killed at each of its steps, the same command goes on.
 void type_until_done(Script& script, const std::string& arguments) {
     type(script, fmt::format("/lab/source/kill-at-each-step twinsite {} --yes", arguments));
+    script.run(script.stage().plan().node_names.front(), "twinsite sync && twinsite plan");
 }
 
 void must_be_refused(Script& script, const std::string& arguments, const std::string& words) {
