@@ -175,13 +175,11 @@ EventResult the_dc_dies_after_a_lost_link(Stage& stage) {
         script.run(pair.home, "twinsite move lun red --to rz2 --yes --wait 180", seconds(240));
     }
     cut_storage(script, roles);
-    script.await(seconds(30), "the unpromoted replica's monitor has seen it", [&] {
-        // Lower still when the other monitor came first, and has shown its newer data.
-        const std::string ask =
-            "attrd_updater --query --name master-mirror_red --node " + roles.other;
-        return missing_words(script, roles.other, ask, "value=\"-INFINITY\"").empty()
-                   ? ""
-                   : missing_words(script, roles.other, ask, "value=\"1000\"");
+    // Just after a monitor, so that the resync and the power cut come before the next one.
+    script.await(seconds(45), "the unpromoted replica knows that it is behind", [&] {
+        return missing_words(script, roles.other,
+                             "attrd_updater --query --name master-mirror_red --node " + roles.other,
+                             "value=\"-INFINITY\"");
     });
     join_storage(script, roles);
     script.await(seconds(60), "whole again", [&] { return missing_sync(script, roles.home); });

@@ -383,6 +383,7 @@ int Handler::run() {
         return call_.review ? review() : fence_peer();
     }
     if (call_.event == "after-resync-target") {
+        end_doubts();
         return unfence(call_.own_node);
     }
     if (call_.event == "unfence-peer") { // 9: runs on the good side, about the peer

@@ -49,6 +49,7 @@ private:
                             const std::string& clone, const Deadline& deadline);
     void note_word(const FenceVerdict& verdict);
     /// NODE's copy is good again.
+    void end_doubts();
     int unfence(const std::string& node);
     int split_brain();
     int out_of_sync();

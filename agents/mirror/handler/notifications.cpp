@@ -2,14 +2,38 @@
 #include "agents/mirror/handler/handler.hpp"
 
 #include <twinsite/log/log.hpp>
+#include <twinsite/mirror/decision.hpp>
 #include <twinsite/mirror/node_attribute.hpp>
 
 namespace twinsite::mirror {
 namespace {
 
 constexpr Milliseconds timeout{10000};
+/// Less than anybody waits for the record's lock.
+constexpr Milliseconds under_lock{1000};
 
 } // namespace
+
+/// The next monitor would do it too, but the peer may die before: then this good copy would wait
+/// for an operator.
+void Handler::end_doubts() {
+    const auto noted = memory_.load();
+    if (!noted || !(noted->peer_is_ahead || noted->incomplete || noted->split_brain)) {
+        return;
+    }
+    remember([&](Memory& memory) {
+        // Under the lock: a doubt that arises after this look is written after this change.
+        const auto seen = adapters_.mirror.observe(Deadline::after(adapters_.clock, under_lock));
+        if (!seen || !(is_whole(*seen) || follows_promoted(*seen)) || unsent_kib(*seen) > 0) {
+            return;
+        }
+        memory.peer_is_ahead = false;
+        memory.incomplete = false;
+        if (memory.split_brain && is_whole(*seen)) {
+            memory.split_brain->reconnected = true;
+        }
+    });
+}
 
 int Handler::unfence(const std::string& node) {
     const auto deadline = Deadline::after(adapters_.clock, timeout);

@@ -100,18 +100,20 @@ protected:
         call.own_node = "rz1-a";
         BannedCluster cluster;
         cluster.banned = node;
-        testing::FakeClock clock;
         testing::FakeMirror drbd;
         drbd.now = testing::FakeMirror::connected();
-        EXPECT_EQ(Handler(call, {drbd,
-                                 cluster,
-                                 clock,
-                                 [] { return UnixTime{1000}; },
-                                 {scratch.path() / "state", scratch.path() / "run",
-                                  scratch.path() / "devices"}})
-                      .run(),
-                  0);
+        EXPECT_EQ(handle(call, drbd, cluster), 0);
         return cluster.lifted.size();
+    }
+    int handle(const HandlerCall& call, testing::FakeMirror& drbd, BannedCluster& cluster) {
+        testing::FakeClock clock;
+        return Handler(call, {drbd,
+                              cluster,
+                              clock,
+                              [] { return UnixTime{1000}; },
+                              {scratch.path() / "state", scratch.path() / "run",
+                               scratch.path() / "devices"}})
+            .run();
     }
     testing::ScratchDirectory scratch;
 };
@@ -123,6 +125,32 @@ TEST_F(Unfencing, each_event_lifts_the_ban_of_the_side_it_speaks_of) {
     EXPECT_EQ(lifted_by("unfence-peer", "rz1-a"), 0U) << "we may be the stale one";
     EXPECT_EQ(lifted_by("after-resync-target", "rz1-a"), 1U);
     EXPECT_EQ(lifted_by("after-resync-target", "rz2-a"), 0U);
+}
+
+/// Seen in the lab: the promoted side died between the end of a resync and the next monitor.
+TEST_F(Unfencing, a_resync_ends_the_doubt_about_a_copy_only_when_that_has_everything) {
+    const MemoryFile file(scratch.path() / "state", scratch.path() / "run", "red");
+    const auto doubted = [&](const Observation& seen) {
+        testing::FakeClock clock;
+        EXPECT_TRUE(file.update([](Memory& memory) { memory.peer_is_ahead = true; }, clock,
+                                Deadline::after(clock, Milliseconds(1000))));
+        set(nine);
+        BannedCluster cluster;
+        testing::FakeMirror drbd;
+        drbd.now = seen;
+        static_cast<void>(handle(called("after-resync-target").value(), drbd, cluster));
+        return file.load().value().peer_is_ahead;
+    };
+    const auto whole = testing::FakeMirror::connected(Role::secondary, Role::primary);
+    EXPECT_FALSE(doubted(whole));
+    std::vector<Observation> lacking(4, whole);
+    lacking[0].peers[0].volumes[0].out_of_sync_kib = 8;
+    lacking[1].peers[0].connection = Connection::stand_alone;
+    lacking[2].peers[0].volumes[0].disk = Disk::failed;
+    lacking[3].volumes[0].disk = Disk::inconsistent;
+    for (const Observation& seen : lacking) {
+        EXPECT_TRUE(doubted(seen)) << &seen - lacking.data();
+    }
 }
 
 } // namespace
