@@ -352,6 +352,21 @@ std::string LocalCaretaker::held_back(const Observation& seen, const Deadline& d
     return fmt::format("not promoted{}: {}", witnessed ? "" : " without an operator", why);
 }
 
+/// By the witness's word, or because only the link is lost: nobody has left the cluster since the
+/// peer was seen promoted.
+bool LocalCaretaker::hold_may_pass(const Observation& seen) const {
+    if (arbitration_.in_charge()) {
+        return true;
+    }
+    const auto record = read_record(folders_.run, resource_);
+    if (any_connected(seen) || !record || !record->contact ||
+        record->contact->peer != Role::primary) {
+        return false;
+    }
+    const quorum::Share votes = record->members.share(0, record->contact->seen, clock_.now());
+    return votes.known && votes.lost == 0;
+}
+
 std::string LocalCaretaker::missing_since_contact(const Observation& seen) const {
     const auto record = read_record(folders_.run, resource_);
     if (has_several_peers(seen)) {

@@ -42,7 +42,7 @@ public:
     /// nobody has resolved. "" when it does not.
     virtual std::string held_back(const Observation& seen, const Deadline& deadline) = 0;
     /// What holds it back may pass at any moment without anybody's doing.
-    [[nodiscard]] virtual bool is_held_by_witness() const { return false; }
+    [[nodiscard]] virtual bool hold_may_pass(const Observation& /*seen*/) const { return false; }
     /// What a copy with several peers has to see to before the kernel is told to promote it.
     /// FORCED: by an operator's word.
     virtual Status prepare_promotion(const Observation& /*seen*/, bool /*forced*/,
@@ -115,7 +115,7 @@ public:
                                         const Deadline& deadline) override;
     bool must_be_told_anew(const std::string& reason) override;
     std::string held_back(const Observation& seen, const Deadline& deadline) override;
-    [[nodiscard]] bool is_held_by_witness() const override { return arbitration_.in_charge(); }
+    [[nodiscard]] bool hold_may_pass(const Observation& seen) const override;
     Status prepare_promotion(const Observation& seen, bool forced,
                              const Deadline& deadline) override;
     void withdraw(const Deadline& deadline) override;

@@ -96,7 +96,7 @@ Assessment MirrorAgent::judge(const Observation& seen) {
         now.score = never;
         // Pacemaker keeps a degraded result as a failed one, and forgets to watch this copy again
         // when a promotion was planned and given up (seen with 2.1.5).
-        now.degraded = !adapters_.caretaker.is_held_by_witness();
+        now.degraded = !adapters_.caretaker.hold_may_pass(seen);
         now.reason = now.reason.empty() ? held : fmt::format("{}; {}", held, now.reason);
     }
     return now;

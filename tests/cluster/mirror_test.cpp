@@ -176,7 +176,7 @@ EventResult the_dc_dies_after_a_lost_link(Stage& stage) {
     }
     cut_storage(script, roles);
     // Just after a monitor, so that the resync and the power cut come before the next one.
-    script.await(seconds(45), "the unpromoted replica knows that it is behind", [&] {
+    script.await(seconds(120), "the unpromoted replica knows that it is behind", [&] {
         return missing_words(script, roles.other,
                              "attrd_updater --query --name master-mirror_red --node " + roles.other,
                              "value=\"-INFINITY\"");

@@ -139,7 +139,7 @@ TEST_F(Arbitrated, a_copy_that_has_to_wait_is_held_back_and_not_degraded) {
     arbiter.says("would-promote", "refused 0 rz2 wrote it alone");
     auto care = caretaker();
     EXPECT_THAT(care.held_back(drbd.now, soon()), HasSubstr("not promoted: rz2 wrote it alone"));
-    EXPECT_TRUE(care.is_held_by_witness());
+    EXPECT_TRUE(care.hold_may_pass(drbd.now));
     arbiter.says("would-promote", "given 0 rz2-a is dead");
     EXPECT_EQ(care.held_back(drbd.now, soon()), "");
 }
