@@ -328,7 +328,10 @@ std::string LocalCaretaker::held_back(const Observation& seen, const Deadline& d
         unsent > 0) {
         return fmt::format("not promoted: the peer has not sent {} KiB that it wrote", unsent);
     }
-    if (!is_on_its_own(seen)) {
+    // A peer that has lost its disk is connected, and yet cannot send what this copy lacks.
+    const bool stays_behind = memory && memory->peer_is_ahead && seen.role != Role::primary &&
+                              !has_several_peers(seen) && !is_whole(seen);
+    if (!is_on_its_own(seen) && !stays_behind) {
         return {};
     }
     std::string why = doubt(memory, resource_);

@@ -200,7 +200,7 @@ private:
         }
         const double promised = static_cast<double>(site::times(topology_).pause_ms()) / 1000;
         const std::string sentence = fmt::format(
-            "VMs that stay paused for up to {:.1f} s; whatif said {:.1f} s.", longest, promised);
+            "Writes paused for up to {:.1f} s; whatif said {:.1f} s.", longest, promised);
         if (longest > 0) {
             event_.remarks.push_back(sentence);
             script_.must(longest <= 2 * promised, sentence);

@@ -360,7 +360,9 @@ std::uint64_t unsent_kib(const Observation& seen) {
         for (const PeerVolume& volume : peer.volumes) {
             const bool replicated = peer.connection == Connection::connected &&
                                     volume.replication == Replication::established;
-            marked += replicated ? volume.out_of_sync_kib : 0;
+            // Else the marks are what the peer's disk lacks (receive_Data() in drbd_receiver.c).
+            const bool may_have_more = volume.disk > Disk::outdated;
+            marked += replicated && may_have_more ? volume.out_of_sync_kib : 0;
         }
     }
     return seen.role == Role::secondary && local_disk(seen) == Disk::up_to_date ? marked : 0;

@@ -78,6 +78,34 @@ TEST_F(CaretakerOfRed, a_whole_mirror_without_a_past_costs_nothing) {
     EXPECT_THAT(cluster.asked, IsEmpty());
 }
 
+/// Seen in the lab: the promoted side lost its disk, and the only good copy was not promoted.
+TEST_F(CaretakerOfRed, what_a_peer_without_a_good_disk_lacks_is_no_doubt_about_this_copy) {
+    for (const Disk disk : {Disk::diskless, Disk::attaching, Disk::detaching, Disk::failed,
+                            Disk::negotiating, Disk::inconsistent, Disk::outdated}) {
+        auto seen = testing::FakeMirror::connected(Role::secondary, Role::primary);
+        seen.peers[0].volumes[0].disk = disk;
+        seen.peers[0].volumes[0].out_of_sync_kib = 8;
+        EXPECT_EQ(caretaker().held_back(seen, deadline), "");
+        EXPECT_EQ(look(seen), "");
+        EXPECT_THAT(drbd.calls, IsEmpty()) << "the peer has no other disk than ours";
+    }
+}
+
+TEST_F(CaretakerOfRed, unsent_writes_are_remembered_when_the_peer_loses_its_disk_afterwards) {
+    auto seen = testing::FakeMirror::connected(Role::secondary, Role::primary);
+    seen.peers[0].volumes[0].out_of_sync_kib = 8;
+    EXPECT_NE(look(seen), "");
+    seen.peers[0].volumes[0].disk = Disk::diskless;
+    for (const int node_id : {-1, 1}) { // 8.4 and 9
+        for (const Role role : {Role::primary, Role::secondary}) {
+            seen.peers[0].node_id = node_id;
+            seen.peers[0].role = role;
+            static_cast<void>(look(seen));
+            EXPECT_THAT(caretaker().held_back(seen, deadline), HasSubstr("what this copy lacks"));
+        }
+    }
+}
+
 /// Found by the campaign: after a detach at the end of a resync the promoted peer stood in
 /// WFBitMapS for minutes and replicated nothing, while this copy counted as up to date.
 TEST_F(CaretakerOfRed, writes_that_the_peer_does_not_send_are_fetched_and_no_promotion_loses_them) {
