@@ -423,12 +423,13 @@ protected:
 };
 
 // First, while the node that came up first is the DC.
+// First: after the losses of another scenario the link would rightly be called flapping.
+TEST_F(MirrorKeepHome, the_link_is_cut_and_joined) {
+    play({"link", "the mirror loses its link and gets it back", link_is_cut_and_joined});
+}
 TEST_F(MirrorKeepHome, the_dc_dies_after_a_lost_link) {
     play({"dc", "the DC loses power soon after the mirror's link was lost",
           the_dc_dies_after_a_lost_link});
-}
-TEST_F(MirrorKeepHome, the_link_is_cut_and_joined) {
-    play({"link", "the mirror loses its link and gets it back", link_is_cut_and_joined});
 }
 TEST_F(MirrorKeepHome, a_resync_is_interrupted_by_a_power_cut) {
     play({"resync", "a copy loses power while it is resynced",
