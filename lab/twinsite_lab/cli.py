@@ -179,8 +179,10 @@ def wait_until_settled(node, timeout):
         if done.returncode == 0:
             return
         if time.monotonic() > deadline:
-            print(remote.call(node, "crm_mon -1rf", timeout=60, check=False).stdout)
-            raise LabError(f"the cluster has not settled after {timeout} s: {done.stderr.strip() or done.returncode}")
+            shown = remote.call(node, "crm_mon -1rf", timeout=60, check=False).stdout
+            print(shown)
+            why = shown.partition("Failed Resource Actions:")[2] or done.stdout + done.stderr
+            raise LabError(f"the cluster has not settled after {timeout} s: {' '.join(why.split())[:400]}")
 
 
 def exec_on(arguments):

@@ -195,10 +195,11 @@ EventResult keep_home_site_loss(Stage& stage) {
     const std::string lost = other_site(stage.plan(), living);
     script.must(script.lab().cut(), "cut");
     power_all(script, nodes_of(stage.plan(), lost), "off");
+    // Writes wait until Corosync has settled: 5.8 s by design (docs/admin/isolation.md, Times).
     script.must(stage.hold(seconds(60),
                            [&] {
                                return stage.missing_counts(guests_of(stage.plan(), living),
-                                                           seconds(5));
+                                                           seconds(8));
                            }),
                 "the living site keeps its own");
     script.must(still_heard(stage, guests_of(stage.plan(), lost)).empty(),
