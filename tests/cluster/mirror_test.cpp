@@ -143,7 +143,8 @@ EventResult link_is_cut_and_joined(Stage& stage) {
                              "value=\"up\"");
     });
     must_be_equal(script, pair);
-    script.must(script.so_far(guest).longest_pause < 5.0, "the guest stands still for under 5 s");
+    // Up to 3.5 s until DRBD misses its peer, then the ban. 6 s is the aim for any cut.
+    script.must(script.so_far(guest).longest_pause < 6.0, "the guest stands still for under 6 s");
     script.must_not_restart();
     return script.done();
 }
