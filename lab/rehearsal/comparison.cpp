@@ -34,6 +34,12 @@ std::string site_of(const site::Topology& topology, const std::string& name) {
     return node == nullptr ? "" : node->site;
 }
 
+/// What nobody saw agrees with no prediction.
+void mark_unknown(Comparison& row, const std::string& silent_node) {
+    row.happened = fmt::format("unknown: {} does not answer", silent_node);
+    row.match = Match::different;
+}
+
 Comparison compare_vm(const site::Topology& topology, const site::VmOutcome& predicted,
                       const Observation::Guest& seen) {
     Comparison row{"VM " + predicted.vm, describe(predicted.fate, predicted.to),
@@ -84,6 +90,11 @@ Comparison compare_lun(const site::Topology& topology, const site::LunOutcome& p
         row.happened += ", " + (in_sync ? "in sync" : divergence_from(topology, promoted));
     }
     row.match = row.predicted == row.happened ? Match::same : Match::different;
+    for (const std::string& node : seen.silent) {
+        if (lun->has_replica_on(node)) {
+            mark_unknown(row, node);
+        }
+    }
     return row;
 }
 
@@ -97,7 +108,11 @@ std::vector<Comparison> compare(const site::Topology& topology, const site::Outc
         rows.push_back(compare_lun(topology, lun, seen));
     }
     for (const site::VmOutcome& vm : predicted.vms) {
-        rows.push_back(compare_vm(topology, vm, seen.guests.at(vm.vm)));
+        const Observation::Guest& guest = seen.guests.at(vm.vm);
+        rows.push_back(compare_vm(topology, vm, guest));
+        if (!guest.writes && seen.silent.contains(guest.report.node)) {
+            mark_unknown(rows.back(), guest.report.node);
+        }
     }
     return rows;
 }

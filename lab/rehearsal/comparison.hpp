@@ -7,6 +7,7 @@
 #include <twinsite/site/what_if.hpp>
 
 #include <map>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -19,8 +20,8 @@ struct Observation {
         bool has_process = false; ///< where it was last heard
     };
     std::map<std::string, Guest> guests;
-    /// By node and minor; a node that does not answer is missing.
-    std::map<std::string, std::map<unsigned, MirrorState>> mirrors;
+    std::map<std::string, std::map<unsigned, MirrorState>> mirrors; ///< by node and minor
+    std::set<std::string> silent; ///< nodes that have power, and do not answer
 };
 
 struct Comparison {

@@ -144,14 +144,18 @@ private:
         }
         std::erase_if(to_ask, [&](const auto& node) { return incident_.nodes.contains(node); });
         for (const std::string& node : to_ask) {
-            const std::string said =
-                stage_.lab()
-                    .on(node, "cat /proc/drbd; echo /run/libvirt/qemu/*.pid", to_answer)
-                    .value_or("");
-            seen.mirrors[node] = parse_proc_drbd(said);
+            const auto said =
+                stage_.lab().on(node, "cat /proc/drbd; echo /run/libvirt/qemu/*.pid", to_answer);
+            if (!said) {
+                if (stage_.lab().power_state(node).value_or("") != "off") {
+                    seen.silent.insert(node);
+                }
+                continue;
+            }
+            seen.mirrors[node] = parse_proc_drbd(*said);
             for (auto& [name, guest] : seen.guests) {
                 guest.has_process |= guest.report.node == node &&
-                                     said.find("/" + name + ".pid") != std::string::npos;
+                                     said->find("/" + name + ".pid") != std::string::npos;
             }
         }
         return seen;

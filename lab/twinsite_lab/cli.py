@@ -13,7 +13,7 @@ from xml.etree import ElementTree
 
 from . import files, keeper, network, pdu, power, programs, remote, root, witness
 from . import node as nodes
-from .layout import COMMAND, INSTALLED, NETWORKS, NODE_MIB, SOURCE, STATE, LabError, Layout, current
+from .layout import CACHE, COMMAND, INSTALLED, NETWORKS, NODE_MIB, SOURCE, STATE, LabError, Layout, current
 
 SLOW_BOOT = 30  # seconds from power on; 5 to 15 are usual
 
@@ -182,7 +182,18 @@ def wait_until_settled(node, timeout):
             shown = remote.call(node, "crm_mon -1rf", timeout=60, check=False).stdout
             print(shown)
             why = shown.partition("Failed Resource Actions:")[2] or done.stdout + done.stderr
-            raise LabError(f"the cluster has not settled after {timeout} s: {' '.join(why.split())[:400]}")
+            raise LabError(f"the cluster has not settled after {timeout} s: {' '.join(why.split())[:400]} "
+                           f"(the nodes' logs are in {keep_logs()})")  # fmt: skip
+
+
+def keep_logs():
+    """Whoever started the lab takes it down next."""
+    folder = CACHE / "failed-start"
+    shutil.rmtree(folder, ignore_errors=True)
+    for node in current().nodes.values():
+        said = remote.call(node, "dmesg; cat /var/log/pacemaker/pacemaker.log", timeout=60, check=False)
+        files.write(folder / f"{node.name}.log", said.stdout + said.stderr)
+    return folder
 
 
 def exec_on(arguments):

@@ -112,6 +112,15 @@ TEST_F(Rehearsal, every_difference_from_the_prediction_is_told) {
                             "VM blau stops", "VM cyan waits on rz2-b"));
 }
 
+TEST_F(Rehearsal, what_a_silent_node_has_is_unknown) {
+    Observation seen = at_home();
+    seen.silent = {"rz2-a"};
+    seen.guests["blau"].writes = false;
+    EXPECT_THAT(surprises(seen), ElementsAre("LUN red unknown: rz2-a does not answer",
+                                             "LUN blue unknown: rz2-a does not answer",
+                                             "VM blau unknown: rz2-a does not answer"));
+}
+
 TEST_F(Rehearsal, a_timeline_tells_pauses_moves_and_restarts_apart) {
     const auto at = [](int second) { return TimePoint(std::chrono::seconds(100 + second)); };
     const auto boot = GuestLine::Kind::booted;
