@@ -1,5 +1,6 @@
 #include "cli/arguments.hpp"
 
+#include "cli/command_lock.hpp"
 #include "cli/fleet.hpp"
 #include "cli/rehearse_arguments.hpp"
 
@@ -118,6 +119,9 @@ void describe_deploy(CLI::App& app, Arguments& all) {
     app.add_subcommand("on-node", "The far end of deploy and sync: an errand from stdin")
         ->group("")
         ->callback([&all] { all.action = [] { return static_cast<Exit>(run_on_node()); }; });
+    app.add_subcommand("busy", "Whether a command on this node is changing the cluster")
+        ->group("")
+        ->callback([&all] { all.action = run_busy; });
 }
 
 void describe_maintain(CLI::App& app, Arguments& all) {

@@ -12,6 +12,7 @@
 #include <twinsite/deploy/plan.hpp>
 #include <twinsite/deploy/preflight.hpp>
 #include <twinsite/site/check.hpp>
+#include <twinsite/site/check_live.hpp>
 #include <twinsite/site/site_map.hpp>
 
 #include <fmt/format.h>
@@ -92,14 +93,15 @@ public:
             return report(options_, tested.error(), Exit::findings);
         }
         const Exit shown = run_status(options_, {});
-        return shown == Exit::findings && everything_runs() ? Exit::fine : shown;
+        return shown == Exit::findings && runs_without_error() ? Exit::fine : shown;
     }
 
 private:
     /// A new copy that is still being filled, or a LUN that waits for it, is no failure.
-    [[nodiscard]] bool everything_runs() const {
+    [[nodiscard]] bool runs_without_error() const {
         const auto live = look_at_cluster();
-        if (!live) {
+        if (!live || std::ranges::count(site::check_cluster(topology_, live->cib, live->state),
+                                        site::Severity::error, &site::Finding::severity) > 0) {
             return false;
         }
         const auto runs = [](const auto& entry) {

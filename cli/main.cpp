@@ -1,10 +1,10 @@
 // twinsite: generates, checks and shows the configuration of a two-site cluster.
 #include "cli/arguments.hpp"
+#include "cli/command_lock.hpp"
 #include "cli/commands.hpp"
 #include "cli/edited_topology.hpp"
 #include "cli/misuse.hpp"
 
-#include <twinsite/base/file.hpp>
 #include <twinsite/base/text.hpp>
 
 #include <fmt/format.h>
@@ -36,14 +36,9 @@ bool changes_files(const CLI::App& app) {
 
 Exit carry_out(const CLI::App& app, const Arguments& arguments) {
     const Options& options = arguments.options;
-    // Where no lock can be made the file cannot be changed either, and the command says so.
-    const auto lock =
-        changes_files(app) ? try_lock_file(options.topology + ".lock") : Result<FileDescriptor>();
-    if (!lock && lock.error().kind == ErrorKind::conflict) {
-        return report(options,
-                      {ErrorKind::conflict, "another twinsite command is changing the cluster: "
-                                            "wait until it has ended (\"pgrep -a twinsite\")"},
-                      Exit::findings);
+    const auto lock = changes_files(app) ? lock_cluster(options) : Result<FileDescriptor>();
+    if (!lock) {
+        return report(options, lock.error(), Exit::findings);
     }
     const Exit exit = arguments.action();
     if (exit == Exit::fine) {
