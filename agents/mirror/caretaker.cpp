@@ -11,6 +11,7 @@
 #include <twinsite/mirror/fence.hpp>
 #include <twinsite/mirror/generation.hpp>
 #include <twinsite/mirror/node_attribute.hpp>
+#include <twinsite/mirror/run_state.hpp>
 
 #include <fmt/chrono.h>
 #include <fmt/format.h>
@@ -93,21 +94,13 @@ std::uint64_t unsent_since_verify(const Observation& seen, const Memory& memory)
     return unsent > memory.differing_kib ? unsent : 0;
 }
 
-std::filesystem::path link_file(const Folders& folders, std::string_view resource) {
-    return folders.run / fmt::format("{}.link", resource);
-}
-
-std::filesystem::path watcher_file(const Folders& folders, std::string_view resource) {
-    return folders.run / fmt::format("{}.watcher", resource);
-}
-
 LinkNote read_link(const Folders& folders, std::string_view resource) {
-    const auto words = split(read_file(link_file(folders, resource), 256).value_or(""));
+    const auto words = split(read_file(RunState(folders.run, resource).link(), 256).value_or(""));
     if (words.size() < 3) {
         return {};
     }
     LinkNote note{words[0], words[1], words.size() > 3 ? words[3] : ""};
-    const auto watcher = read_file(watcher_file(folders, resource), 64).value_or("");
+    const auto watcher = read_file(RunState(folders.run, resource).watcher(), 64).value_or("");
     if (!note.mark.starts_with(fmt::format("{}.", trim(watcher)))) {
         note.mark.clear();
     }
@@ -116,16 +109,8 @@ LinkNote read_link(const Folders& folders, std::string_view resource) {
 
 Status write_link(const Folders& folders, std::string_view resource, const LinkNote& note,
                   UnixTime at) {
-    return replace_file(link_file(folders, resource),
+    return replace_file(RunState(folders.run, resource).link(),
                         fmt::format("{} {} {} {}\n", note.state, note.losses, at, note.mark));
-}
-
-std::filesystem::path options_file(const Folders& folders, std::string_view resource) {
-    return folders.run / fmt::format("{}.options", resource);
-}
-
-std::filesystem::path refusal_file(const Folders& folders, std::string_view resource) {
-    return folders.run / fmt::format("{}.refusal", resource);
 }
 
 std::string split_attribute(std::string_view resource) {
@@ -409,7 +394,7 @@ void LocalCaretaker::withdraw(const Deadline& deadline) {
 }
 
 bool LocalCaretaker::must_be_told_anew(const std::string& reason) {
-    const auto file = folders_.run / fmt::format("{}.told", resource_);
+    const auto file = RunState(folders_.run, resource_).told();
     const std::string told = read_file(file, 64).value_or("");
     const std::string kind = reason.empty()                     ? ""
                              : reason.starts_with("SPLIT")      ? "split"
@@ -432,7 +417,7 @@ void LocalCaretaker::note_role(Role role, const Deadline& deadline) {
 }
 
 std::string LocalCaretaker::take_refusal() {
-    const auto file = refusal_file(folders_, resource_);
+    const auto file = RunState(folders_.run, resource_).refusal();
     const auto text = read_file(file, 4096);
     if (!text) {
         return {};

@@ -73,8 +73,6 @@ struct CarePlan {
 /// unsent_kib() without what a verify found: which copy is right there, nobody knows.
 std::uint64_t unsent_since_verify(const Observation& seen, const Memory& memory);
 
-std::filesystem::path refusal_file(const Folders& folders, std::string_view resource);
-
 /// What the link watcher noted last, in RUN/RESOURCE.link.
 struct LinkNote {
     std::string state; ///< up, flapping, lost; "" when nobody watches
@@ -84,14 +82,9 @@ struct LinkNote {
     std::string mark;
 };
 
-std::filesystem::path link_file(const Folders& folders, std::string_view resource);
-/// The watcher's lock, with its process id.
-std::filesystem::path watcher_file(const Folders& folders, std::string_view resource);
 LinkNote read_link(const Folders& folders, std::string_view resource);
 Status write_link(const Folders& folders, std::string_view resource, const LinkNote& note,
                   UnixTime at);
-
-std::filesystem::path options_file(const Folders& folders, std::string_view resource);
 
 /// The node attribute that shows a split brain to the cluster: mirror-split-RESOURCE.
 std::string split_attribute(std::string_view resource);

@@ -5,6 +5,7 @@
 #include <twinsite/log/log.hpp>
 #include <twinsite/mirror/fence.hpp>
 #include <twinsite/mirror/peers.hpp>
+#include <twinsite/mirror/run_state.hpp>
 #include <twinsite/mirror/standing_io.hpp>
 
 #include <fmt/format.h>
@@ -14,10 +15,6 @@
 namespace twinsite::mirror {
 
 namespace {
-
-std::filesystem::path word_file(const Folders& folders, std::string_view resource) {
-    return folders.run / fmt::format("{}.fence", resource);
-}
 
 /// As the kernel does when a peer is lost. drbdadm knows the handler, and passes on what the kernel
 /// of DRBD 9 says of the peer: by hand somebody has to say it.
@@ -55,7 +52,7 @@ bool stands_alone(const Observation& seen) {
 } // namespace
 
 Result<FenceWord> read_fence_word(const Folders& folders, std::string_view resource) {
-    const auto text = TRY(read_file(word_file(folders, resource), 4096));
+    const auto text = TRY(read_file(RunState(folders.run, resource).fence(), 4096));
     const auto all = lines(text);
     const auto numbers = all.empty() ? std::vector<std::string>{} : split(all[0]);
     if (all.size() < 2 || numbers.size() != 2) {
@@ -72,7 +69,7 @@ Result<FenceWord> read_fence_word(const Folders& folders, std::string_view resou
 Status write_fence_word(const Folders& folders, std::string_view resource, const FenceWord& word) {
     std::error_code ignored;
     std::filesystem::create_directories(folders.run, ignored);
-    return replace_file(word_file(folders, resource),
+    return replace_file(RunState(folders.run, resource).fence(),
                         fmt::format("{} {}\n{}\n", word.asked, word.answer, word.reason), 0600);
 }
 

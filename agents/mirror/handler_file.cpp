@@ -4,6 +4,7 @@
 #include <twinsite/base/text.hpp>
 #include <twinsite/log/log.hpp>
 #include <twinsite/mirror/drbd.hpp>
+#include <twinsite/mirror/run_state.hpp>
 
 #include <fmt/format.h>
 
@@ -61,10 +62,6 @@ Status enter(const Observation& seen, std::string_view resource, const fs::path&
 
 } // namespace
 
-fs::path handler_file(const Folders& folders, std::string_view resource) {
-    return folders.run / fmt::format("{}.drbd", resource);
-}
-
 std::string keep_handler_file(const Observation& seen, std::string_view resource,
                               const Folders& folders, process::CommandRunner& runner,
                               const Deadline& deadline) {
@@ -72,7 +69,7 @@ std::string keep_handler_file(const Observation& seen, std::string_view resource
     if (!fs::exists(folders.drbd.main, missing)) {
         return {};
     }
-    const fs::path own = handler_file(folders, resource);
+    const fs::path own = RunState(folders.run, resource).configuration();
     std::string unreadable;
     if (!is_current(own, folders.drbd)) {
         const auto dump = runner.run(

@@ -13,10 +13,6 @@
 
 namespace twinsite::mirror {
 
-/// RUN/RESOURCE.drbd: this resource as drbdadm understands it, with all that it takes from
-/// elsewhere.
-std::filesystem::path handler_file(const Folders& folders, std::string_view resource);
-
 /// The kernel has the fence handler called through drbdadm, which reads every file first: a typing
 /// error in another resource's file would stop the fencing, and with it all writes and every
 /// failover. So it is told to read RESOURCE's own file, which this brings up to date while DRBD's

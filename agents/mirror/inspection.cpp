@@ -8,6 +8,7 @@
 #include <twinsite/log/log.hpp>
 #include <twinsite/mirror/drbd.hpp>
 #include <twinsite/mirror/peers.hpp>
+#include <twinsite/mirror/run_state.hpp>
 #include <twinsite/mirror/send_queue.hpp>
 
 #include <fmt/format.h>
@@ -54,7 +55,8 @@ void LocalCaretaker::note_options(const Options& options) {
     for (const std::string& disk : options.disks) {
         text += disk + "\n";
     }
-    if (const auto noted = replace_file(options_file(folders_, resource_), text); !noted) {
+    if (const auto noted = replace_file(RunState(folders_.run, resource_).options(), text);
+        !noted) {
         log::warning("{}", noted.error().message);
     }
 }
@@ -63,13 +65,13 @@ bool LocalCaretaker::knows_options(const Observation& seen) const {
     const auto disks = std::count_if(seen.volumes.begin(), seen.volumes.end(),
                                      [](const Volume& each) { return each.disk > Disk::failed; });
     std::error_code ignored;
-    return std::filesystem::exists(options_file(folders_, resource_), ignored) &&
+    return std::filesystem::exists(RunState(folders_.run, resource_).options(), ignored) &&
            std::ssize(noted_options().disks) == disks;
 }
 
 Options LocalCaretaker::noted_options() const {
     Options options;
-    const auto text = read_file(options_file(folders_, resource_), 65536).value_or("");
+    const auto text = read_file(RunState(folders_.run, resource_).options(), 65536).value_or("");
     const auto all = lines(text);
     const auto words = all.empty() ? std::vector<std::string>{} : split(all[0]);
     if (words.size() == 2) {

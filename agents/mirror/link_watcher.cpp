@@ -8,6 +8,7 @@
 #include <twinsite/mirror/drbd.hpp>
 #include <twinsite/mirror/memory.hpp>
 #include <twinsite/mirror/node_attribute.hpp>
+#include <twinsite/mirror/run_state.hpp>
 #include <twinsite/process/command.hpp>
 #include <twinsite/process/line_stream.hpp>
 #include <twinsite/process/privileges.hpp>
@@ -145,7 +146,7 @@ private:
 
     void forget() {
         std::error_code ignored;
-        std::filesystem::remove(link_file(duty_.folders, duty_.resource), ignored);
+        std::filesystem::remove(RunState(duty_.folders.run, duty_.resource).link(), ignored);
         remove(link_attribute(duty_.resource));
         if (duty_.health) {
             remove(health_attribute(duty_.resource));
@@ -188,7 +189,7 @@ void watch(const BackgroundLinkWatcher::Duty& duty) {
 
 BackgroundLinkWatcher::BackgroundLinkWatcher(Duty duty, Clock& clock)
     : duty_(std::move(duty))
-    , process_(watcher_file(duty_.folders, duty_.resource), clock) {}
+    , process_(RunState(duty_.folders.run, duty_.resource).watcher(), clock) {}
 
 Status BackgroundLinkWatcher::keep_watching() {
     std::error_code failed;

@@ -2,6 +2,7 @@
 
 #include <twinsite/base/file.hpp>
 #include <twinsite/log/log.hpp>
+#include <twinsite/mirror/run_state.hpp>
 
 #include <fcntl.h>
 #include <sys/stat.h>
@@ -14,7 +15,7 @@ namespace twinsite::mirror {
 
 PeerWatch::PeerWatch(std::string_view resource, const std::filesystem::path& folder,
                      const Clock& clock)
-    : file_(record_file(folder, resource))
+    : file_(RunState(folder, resource).peer())
     , clock_(clock)
     , record_(read_record(folder, resource).value_or(PeerRecord{})) {}
 

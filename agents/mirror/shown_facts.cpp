@@ -4,6 +4,7 @@
 #include <twinsite/base/text.hpp>
 #include <twinsite/log/log.hpp>
 #include <twinsite/mirror/node_attribute.hpp>
+#include <twinsite/mirror/run_state.hpp>
 
 #include <fmt/format.h>
 
@@ -19,7 +20,7 @@ constexpr UnixTime hour = 3600;
 } // namespace
 
 std::filesystem::path ShownFacts::note(std::string_view fact) const {
-    return run_ / fmt::format("{}.{}", resource_, fact);
+    return RunState(run_, resource_).shown(fact);
 }
 
 std::string ShownFacts::attribute(std::string_view fact) const {

@@ -8,6 +8,7 @@
 #include <twinsite/mirror/drbd.hpp>
 #include <twinsite/mirror/node_attribute.hpp>
 #include <twinsite/mirror/peers.hpp>
+#include <twinsite/mirror/run_state.hpp>
 
 #include <fmt/format.h>
 
@@ -101,7 +102,7 @@ SplitWatch::SplitWatch(std::string resource, const Folders& folders, process::Co
     , clock_(clock) {}
 
 std::filesystem::path SplitWatch::file_of(const std::string& name) const {
-    return folder_ / fmt::format("{}.apart", name);
+    return RunState(folder_, name).apart();
 }
 
 SplitWatch::Note SplitWatch::read(const std::string& name) const {

@@ -2,6 +2,7 @@
 #include <twinsite/base/text.hpp>
 #include <twinsite/mirror/contact.hpp>
 #include <twinsite/mirror/peers.hpp>
+#include <twinsite/mirror/run_state.hpp>
 #include <twinsite/mirror/state_names.hpp>
 
 #include <fmt/format.h>
@@ -89,10 +90,6 @@ std::optional<Contact> last_contact(const PeerRecord& record, const Observation&
     return third_may_be_ahead ? std::nullopt : std::optional(contact);
 }
 
-std::filesystem::path record_file(const std::filesystem::path& folder, std::string_view resource) {
-    return folder / fmt::format("{}.peer", resource);
-}
-
 std::string text_of(const PeerRecord& record) {
     std::string text = record.contact ? line_of(*record.contact) : std::string(never_seen);
     text += "\n";
@@ -119,7 +116,7 @@ Result<PeerRecord> parse_record(std::string_view text) {
 }
 
 Result<PeerRecord> read_record(const std::filesystem::path& folder, std::string_view resource) {
-    const auto text = read_file(record_file(folder, resource), 2 * record_size);
+    const auto text = read_file(RunState(folder, resource).peer(), 2 * record_size);
     return text ? parse_record(*text) : fail(text.error());
 }
 

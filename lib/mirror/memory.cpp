@@ -1,5 +1,6 @@
 #include <twinsite/base/file.hpp>
 #include <twinsite/mirror/memory.hpp>
+#include <twinsite/mirror/run_state.hpp>
 #include <twinsite/mirror/state_names.hpp>
 
 #include <fmt/format.h>
@@ -102,7 +103,7 @@ MemoryFile::MemoryFile(std::filesystem::path folder, const std::filesystem::path
                        std::string_view resource)
     : folder_(std::move(folder))
     , file_(folder_ / fmt::format("{}.json", resource))
-    , spare_(spare / fmt::format("{}.memory", resource)) {}
+    , spare_(RunState(spare, resource).spare_memory()) {}
 
 Result<Memory> MemoryFile::load() const {
     auto text = read_file(spare_);

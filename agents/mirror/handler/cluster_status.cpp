@@ -15,7 +15,7 @@ namespace {
 using xml::Element;
 
 /// <node_attributes><node name="n1"><attribute name="..." value="..."/>
-void take_attributes(ClusterView& seen, const Element& attributes, const ClusterNames& names) {
+void take_attributes(PeerInCluster& seen, const Element& attributes, const ClusterNames& names) {
     for (const Element& node : attributes.children("node")) {
         if (node.attribute("name") != names.own_node) {
             continue;
@@ -37,7 +37,7 @@ void walk(const Element& element, const std::string& clone, Visit visit) {
     }
 }
 
-void take_node(ClusterView& seen, const Element& node, const ClusterNames& names) {
+void take_node(PeerInCluster& seen, const Element& node, const ClusterNames& names) {
     if (node.attribute("name") != names.peer || node.attribute("online").empty()) {
         return;
     }
@@ -58,7 +58,7 @@ bool is_our_ban(const Element& ban, const ClusterNames& names) {
            id == ban_id(ban_key(names.resource, ban.attribute("node")));
 }
 
-void take_replica(ClusterView& seen, const Element& resource, const std::string& clone,
+void take_replica(PeerInCluster& seen, const Element& resource, const std::string& clone,
                   const ClusterNames& names) {
     const std::string id = resource.attribute("id");
     if (id.substr(0, id.find(':')) != names.mirror) {
@@ -77,13 +77,13 @@ void take_replica(ClusterView& seen, const Element& resource, const std::string&
 
 } // namespace
 
-Result<ClusterView> parse_cluster_status(const std::string& text, const ClusterNames& names) {
+Result<PeerInCluster> parse_cluster_status(const std::string& text, const ClusterNames& names) {
     const auto document = xml::parse(text);
     const Element root = document ? xml::root_of(*document) : Element();
     if (!root.is("pacemaker-result") && !root.is("crm_mon")) {
         return fail(ErrorKind::protocol, "crm_mon answered something that is no cluster status");
     }
-    ClusterView seen;
+    PeerInCluster seen;
     bool fenced = true;
     walk(root, "", [&](const Element& element, const std::string& clone) {
         if (element.is("current_dc")) {

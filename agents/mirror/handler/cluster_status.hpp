@@ -17,6 +17,6 @@ struct ClusterNames {
 };
 
 /// TEXT is the output of `crm_mon -1 --output-as=xml` (Pacemaker 2.1 and 3.0). Errors: protocol.
-Result<ClusterView> parse_cluster_status(const std::string& text, const ClusterNames& names);
+Result<PeerInCluster> parse_cluster_status(const std::string& text, const ClusterNames& names);
 
 } // namespace twinsite::mirror

@@ -9,6 +9,7 @@
 #include <twinsite/log/log.hpp>
 #include <twinsite/mirror/accepted_loss.hpp>
 #include <twinsite/mirror/node_attribute.hpp>
+#include <twinsite/mirror/run_state.hpp>
 #include <twinsite/mirror/standing_io.hpp>
 
 #include <fmt/format.h>
@@ -71,7 +72,7 @@ void Handler::remember(const std::function<void(Memory&)>& change) {
     }
 }
 
-Result<ClusterView> Handler::cluster(const Deadline& deadline) {
+Result<PeerInCluster> Handler::cluster(const Deadline& deadline) {
     const auto xml =
         adapters_.runner.run_ok({{"crm_mon", "-1", "--output-as=xml"}, {}, {}}, deadline);
     if (!xml) {
@@ -153,7 +154,7 @@ Result<Ban> Handler::replace_ban(const std::string& key, const std::optional<Ban
     return ban;
 }
 
-FenceVerdict Handler::ban_peer(const FenceVerdict& verdict, const ClusterView& seen,
+FenceVerdict Handler::ban_peer(const FenceVerdict& verdict, const PeerInCluster& seen,
                                const Deadline& deadline) {
     const auto not_yet = [](std::string_view why) {
         return FenceVerdict{
@@ -263,7 +264,7 @@ FenceVerdict Handler::ask_witness(const Observation& local, const Deadline& dead
     return decide_fence(asked);
 }
 
-FenceVerdict Handler::judge(const ClusterView& seen, const Observation& local,
+FenceVerdict Handler::judge(const PeerInCluster& seen, const Observation& local,
                             const std::optional<PeerRecord>& record, const Deadline& deadline) {
     const auto memory = memory_.load();
     FenceQuestion question{.own_node = call_.own_node,
@@ -372,8 +373,8 @@ int Handler::fence_peer() {
         // The kernel says only that it refuses; the agent tells the admin why.
         std::error_code ignored;
         std::filesystem::create_directories(adapters_.folders.run, ignored);
-        static_cast<void>(
-            replace_file(refusal_file(adapters_.folders, call_.resource), verdict.reason + "\n"));
+        static_cast<void>(replace_file(RunState(adapters_.folders.run, call_.resource).refusal(),
+                                       verdict.reason + "\n"));
     }
     return static_cast<int>(verdict.answer);
 }

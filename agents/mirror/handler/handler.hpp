@@ -53,13 +53,13 @@ private:
     int unfence(const std::string& node);
     int split_brain();
     int out_of_sync();
-    Result<ClusterView> cluster(const Deadline& deadline);
+    Result<PeerInCluster> cluster(const Deadline& deadline);
     FenceVerdict ask(const Deadline& deadline);
     FenceVerdict ask_witness(const Observation& local, const Deadline& deadline);
-    FenceVerdict judge(const ClusterView& seen, const Observation& local,
+    FenceVerdict judge(const PeerInCluster& seen, const Observation& local,
                        const std::optional<PeerRecord>& record, const Deadline& deadline);
     /// Bans the peer and has its own cluster confirm it; VERDICT, or why that failed.
-    FenceVerdict ban_peer(const FenceVerdict& verdict, const ClusterView& seen,
+    FenceVerdict ban_peer(const FenceVerdict& verdict, const PeerInCluster& seen,
                           const Deadline& deadline);
     /// Votes since CONTACT: what the link watcher noted, or what Corosync says to us now.
     quorum::Share votes(std::uint32_t peer, const std::optional<PeerRecord>& record,

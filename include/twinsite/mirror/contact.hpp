@@ -6,6 +6,7 @@
 #include <twinsite/base/result.hpp>
 #include <twinsite/mirror/memory.hpp>
 #include <twinsite/mirror/observation.hpp>
+#include <twinsite/mirror/run_state.hpp>
 #include <twinsite/quorum/history.hpp>
 
 #include <cstddef>
@@ -40,13 +41,9 @@ struct PeerRecord {
 std::optional<Contact> last_contact(const PeerRecord& record, const Observation& seen,
                                     std::string_view peer);
 
-/// Where the agent keeps what does not outlast a reboot.
-inline constexpr const char* run_folder = "/run/twinsite/mirror";
-
 /// The size of a record's file, which never changes: once it is there, a full disk cannot stop it.
 inline constexpr std::size_t record_size = 4096;
 
-std::filesystem::path record_file(const std::filesystem::path& folder, std::string_view resource);
 std::string text_of(const PeerRecord& record);
 /// Error: protocol, also for a record that is cut off.
 Result<PeerRecord> parse_record(std::string_view text);

@@ -38,7 +38,7 @@ enum class PeerNode {
 /// What the cluster says of the mirror's replica on the peer.
 enum class PeerReplica { unknown, stopped, unpromoted, promoted };
 
-struct ClusterView {
+struct PeerInCluster {
     PeerNode node = PeerNode::unknown;
     std::uint32_t peer_id = 0; ///< the peer's node id, Corosync's too; 0: not known
     PeerReplica replica = PeerReplica::unknown;
@@ -50,13 +50,13 @@ struct ClusterView {
     /// What the operator's word on our node says (accepted_loss.hpp), "" when there is none.
     std::string accepted_loss{};
 
-    friend bool operator==(const ClusterView&, const ClusterView&) = default;
+    friend bool operator==(const PeerInCluster&, const PeerInCluster&) = default;
 };
 
 struct FenceQuestion {
     std::string own_node;
     Observation local; ///< of three copies only the pair that the question is about (pair_with())
-    ClusterView cluster;
+    PeerInCluster cluster;
     std::optional<Contact> contact{}; ///< none: when the peer was last connected is not known
     quorum::Share votes{};            ///< since then
     /// The peer's generations showed that it wrote what this copy lacks.

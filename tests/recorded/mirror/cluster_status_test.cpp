@@ -8,8 +8,8 @@
 namespace twinsite::mirror {
 namespace {
 
-ClusterView parsed(std::string_view name, const std::string& own = "rz2-a",
-                   const std::string& peer = "rz1-a") {
+PeerInCluster parsed(std::string_view name, const std::string& own = "rz2-a",
+                     const std::string& peer = "rz1-a") {
     return parse_cluster_status(
                read_file(std::filesystem::path(TWINSITE_RECORDED) / name).value(),
                {.resource = "red", .mirror = "mirror_red", .peer = peer, .own_node = own})

@@ -73,6 +73,23 @@ protected:
     CarePlan plan;
 };
 
+TEST_F(CaretakerOfRed, a_hold_may_pass_while_only_the_link_to_a_promoted_peer_is_lost) {
+    Observation apart = alone();
+    apart.role = Role::secondary;
+    PeerRecord record{.contact = Contact{.seen = clock.now(), .peer = Role::primary}};
+    const auto may_pass = [&](const Observation& seen) {
+        static_cast<void>(scratch.write("run/red.peer", text_of(record)));
+        return caretaker().hold_may_pass(seen);
+    };
+    EXPECT_FALSE(may_pass(apart)) << "nobody watched the members";
+    record.members.take({.members = {{1, 1}, {2, 1}}, .expected = 2}, clock.now());
+    EXPECT_TRUE(may_pass(apart));
+    EXPECT_FALSE(may_pass(whole()));
+    clock.pause(Milliseconds(1000));
+    record.members.take({.members = {{1, 1}}, .expected = 2}, clock.now());
+    EXPECT_FALSE(may_pass(apart));
+}
+
 TEST_F(CaretakerOfRed, a_whole_mirror_without_a_past_costs_nothing) {
     EXPECT_EQ(look(whole()), "");
     EXPECT_THAT(cluster.asked, IsEmpty());
