@@ -30,11 +30,7 @@ Result<Edit> edit_of(const std::string& file, const site::HomeChange& change) {
     Edit edit{text, text};
     const auto set_home = [&](std::string_view kind, const std::string& name) -> Status {
         const std::array<std::string_view, 3> path{kind, name, "home"};
-        auto changed = config::set_string(edit.after, path, change.to);
-        if (!changed) {
-            return fail(changed.error());
-        }
-        edit.after = *std::move(changed);
+        edit.after = TRY(config::set_string(edit.after, path, change.to));
         return {};
     };
     for (const std::string& lun : change.luns) {

@@ -39,11 +39,7 @@ Result<Prediction> ask_pacemaker(site::Xml before, site::Xml after, bool nodes_a
         const SystemClock clock;
         const auto deadline = Deadline::after(clock, timeout);
         const auto anyway = TRY(cluster::simulate(runner, before, deadline));
-        auto then = cluster::simulate(runner, after, deadline);
-        if (!then) {
-            return fail(then.error());
-        }
-        prediction.movements = *std::move(then);
+        prediction.movements = TRY(cluster::simulate(runner, after, deadline));
         prediction.interruptions = site::interruptions(prediction.movements, anyway, before, after);
         if (!nodes_answer) {
             std::erase_if(prediction.interruptions, [](const site::Movement& movement) {
@@ -54,11 +50,8 @@ Result<Prediction> ask_pacemaker(site::Xml before, site::Xml after, bool nodes_a
     if (const auto ended = site::after_maintenance(after)) {
         process::SystemCommandRunner runner;
         const SystemClock clock;
-        auto then = cluster::simulate(runner, *ended, Deadline::after(clock, timeout));
-        if (!then) {
-            return fail(then.error());
-        }
-        prediction.when_maintenance_ends = *std::move(then);
+        prediction.when_maintenance_ends =
+            TRY(cluster::simulate(runner, *ended, Deadline::after(clock, timeout)));
     }
     prediction.starved = site::newly_unoffered(before, after);
     prediction.before = std::move(before);

@@ -23,16 +23,10 @@ struct Look {
 };
 
 Result<Look> look(cluster::Configuration& live, const Clock& clock) {
-    auto cib = live.read();
-    if (!cib) {
-        return fail(cib.error());
-    }
+    auto cib = TRY(live.read());
     process::SystemCommandRunner runner;
-    auto movements = cluster::simulate(runner, *cib, Deadline::after(clock, one_look));
-    if (!movements) {
-        return fail(movements.error());
-    }
-    return Look{*std::move(cib), *std::move(movements)};
+    auto movements = TRY(cluster::simulate(runner, cib, Deadline::after(clock, one_look)));
+    return Look{std::move(cib), std::move(movements)};
 }
 
 } // namespace

@@ -35,11 +35,8 @@ Result<site::Xml> wait_until_stopped(cluster::Configuration& live, const site::R
     const auto deadline = Deadline::after(clock, timeout);
     std::string told;
     for (;;) {
-        auto cib = live.read();
-        if (!cib) {
-            return fail(cib.error());
-        }
-        const auto state = TRY(state_in(*cib));
+        auto cib = TRY(live.read());
+        const auto state = TRY(state_in(cib));
         const std::string running = site::still_running(removal, state);
         if (running.empty()) {
             return cib;

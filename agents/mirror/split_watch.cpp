@@ -54,18 +54,15 @@ std::string generation_attribute(std::string_view resource) {
 Result<std::vector<Generations>> shown_generations(std::string_view resource,
                                                    process::CommandRunner& runner,
                                                    const Deadline& deadline) {
-    const auto all = runner.run(
+    const auto all = TRY(runner.run(
         {.argv = {"cibadmin", "--query", "--xpath",
                   fmt::format("//transient_attributes//nvpair[@name='{}' or @name='{}']",
                               split_attribute(resource), generation_attribute(resource))},
          .input = {},
          .environment = {}},
-        deadline);
-    if (!all) {
-        return fail(all.error());
-    }
+        deadline));
     std::vector<Generations> shown;
-    for (const std::string_view line : lines(all->out)) {
+    for (const std::string_view line : lines(all.out)) {
         const auto value = line.find("value=\"");
         if (value == std::string_view::npos) {
             continue;

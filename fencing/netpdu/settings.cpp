@@ -257,12 +257,9 @@ Status fetch(std::string& into, const std::string& file, const std::string& scri
         auto secret = TRY(read_secret_file(file));
         into = std::move(secret);
     } else if (!script.empty()) {
-        const auto output = runner.run({{script}, {}, {}}, deadline);
-        if (!output) {
-            return fail(output.error());
-        }
-        const auto printed = lines(output->out);
-        if (!output->ok() || printed.empty() || printed.front().empty()) {
+        const auto output = TRY(runner.run({{script}, {}, {}}, deadline));
+        const auto printed = lines(output.out);
+        if (!output.ok() || printed.empty() || printed.front().empty()) {
             return fail(ErrorKind::invalid_config, fmt::format("{} gave no password", script));
         }
         into = printed.front();

@@ -84,15 +84,13 @@ Result<int> Libvirt::run(const DomainIdentity& identity, const std::vector<std::
                 return converse(open, identity, command, seconds);
             });
     };
-    const auto begun = ask({{"execute", "guest-exec"},
-                            {"arguments",
-                             {{"path", argv.front()},
-                              {"arg", std::vector<std::string>(argv.begin() + 1, argv.end())}}}});
-    if (!begun) {
-        return fail(begun.error());
-    }
+    const auto begun =
+        TRY(ask({{"execute", "guest-exec"},
+                 {"arguments",
+                  {{"path", argv.front()},
+                   {"arg", std::vector<std::string>(argv.begin() + 1, argv.end())}}}}));
     const Json question = {{"execute", "guest-exec-status"},
-                           {"arguments", {{"pid", number_in(*begun, "pid", -1)}}}};
+                           {"arguments", {{"pid", number_in(begun, "pid", -1)}}}};
     constexpr const char* overdue = "the check in the guest did not end in time";
     while (!deadline.passed(clock)) {
         const auto status = ask(question);

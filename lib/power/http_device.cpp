@@ -135,11 +135,8 @@ private:
                 const auto links = TRY(links_of(step, from.text, deadline));
                 for (const std::string& path : links) {
                     auto text =
-                        client_->send({.method = "GET", .path = path, .body = {}}, deadline);
-                    if (!text) {
-                        return fail(text.error());
-                    }
-                    next.push_back({path, std::move(*text), from.unit});
+                        TRY(client_->send({.method = "GET", .path = path, .body = {}}, deadline));
+                    next.push_back({path, std::move(text), from.unit});
                     if (&step == &model_.follow.front()) {
                         next.back().unit = http_unit(model_, next.back().text);
                     }
@@ -177,11 +174,8 @@ private:
                 continue;
             }
             const auto document =
-                client_->send({.method = "GET", .path = known.path, .body = {}}, deadline);
-            if (!document) {
-                return fail(document.error());
-            }
-            auto outlet = http_outlet(model_, *document);
+                TRY(client_->send({.method = "GET", .path = known.path, .body = {}}, deadline));
+            auto outlet = http_outlet(model_, document);
             if (!outlet || outlet->device_identifier != known.outlet.device_identifier) {
                 return fail(ErrorKind::protocol, "the device answered about another outlet");
             }

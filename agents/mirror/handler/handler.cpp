@@ -74,11 +74,8 @@ void Handler::remember(const std::function<void(Memory&)>& change) {
 
 Result<PeerInCluster> Handler::cluster(const Deadline& deadline) {
     const auto xml =
-        adapters_.runner.run_ok({{"crm_mon", "-1", "--output-as=xml"}, {}, {}}, deadline);
-    if (!xml) {
-        return fail(xml.error());
-    }
-    return parse_cluster_status(*xml, {call_.resource, call_.mirror, call_.peer, call_.own_node});
+        TRY(adapters_.runner.run_ok({{"crm_mon", "-1", "--output-as=xml"}, {}, {}}, deadline));
+    return parse_cluster_status(xml, {call_.resource, call_.mirror, call_.peer, call_.own_node});
 }
 
 quorum::Share Handler::votes(std::uint32_t peer, const std::optional<PeerRecord>& record,

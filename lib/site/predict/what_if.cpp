@@ -161,12 +161,12 @@ private:
         }
         out.promoted_on = {home.node};
         out.divergence = direction(lun, home.node);
-        const auto rival = std::find_if(copies.begin() + 1, copies.end(), [&](const Replica& each) {
+        const auto other = std::find_if(copies.begin() + 1, copies.end(), [&](const Replica& each) {
             return copy_works(each) && obstacle(lun, each).empty() &&
                    partitions_.standing(each.node, home.node) == Standing::proven_dead;
         });
-        if (rival != copies.end()) {
-            out.promoted_on.push_back(rival->node);
+        if (other != copies.end()) {
+            out.promoted_on.push_back(other->node);
             out.divergence = "conflict";
             out.reason = fmt::format("{} was declared dead, but lives", home.node);
         }

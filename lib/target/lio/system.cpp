@@ -165,15 +165,12 @@ Status SystemLioSupport::prepare() {
             if (is_there(std::filesystem::path("/sys/module") / name)) {
                 continue;
             }
-            const auto loaded = runner_.run(
-                {.argv = {"modprobe", name}, .input = {}, .environment = {}}, deadline_);
-            if (!loaded) {
-                return fail(loaded.error());
-            }
-            if (!loaded->ok()) {
+            const auto loaded = TRY(runner_.run(
+                {.argv = {"modprobe", name}, .input = {}, .environment = {}}, deadline_));
+            if (!loaded.ok()) {
                 return fail(ErrorKind::not_installed,
                             fmt::format("kernel module {} cannot be loaded: {}", name,
-                                        loaded->error_text()));
+                                        loaded.error_text()));
             }
         }
     }
