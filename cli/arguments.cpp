@@ -1,6 +1,7 @@
 #include "cli/arguments.hpp"
 
 #include "cli/command_lock.hpp"
+#include "cli/disks/arguments.hpp"
 #include "cli/fleet.hpp"
 #include "cli/rehearse_arguments.hpp"
 
@@ -284,15 +285,23 @@ void describe_cluster_commands(CLI::App& app, Arguments& all) {
     inventory->callback(
         [&all] { all.action = [&all] { return run_inventory(all.options, all.inventory_csv); }; });
 
-    auto* move = app.add_subcommand("move", "Change the home of a VM or a LUN");
-    move->add_option("KIND", all.move.kind, "vm or lun")
+    auto* move = app.add_subcommand(
+        "move", "Change the home of a VM or a LUN, or move a disk to another LUN");
+    move->add_option("KIND", all.move.kind, "vm, lun or disk")
         ->required()
-        ->check(CLI::IsMember({"vm", "lun"}));
-    move->add_option("NAME", all.move.name, "Its name")->required();
-    move->add_option("--to", all.move.to, "The new home, a site")->required();
+        ->check(CLI::IsMember({"vm", "lun", "disk"}));
+    move->add_option("NAME", all.move.name, "Its name; of a disk VM, VM:DEVICE or VM:VOLUME")
+        ->required();
+    move->add_option("--to", all.move.to, "The new home, a site; of a disk LUN or LUN/VOLUME")
+        ->required();
     move->add_flag("--with-lun", all.move.with_lun, "A VM together with its LUN and all VMs on it");
     add_consent(move, all.move.consent);
-    move->callback([&all] { all.action = [&all] { return run_move(all.options, all.move); }; });
+    move->callback([&all] {
+        all.action = [&all] {
+            return all.move.kind == "disk" ? run_move_disk(all.options, all.move)
+                                           : run_move(all.options, all.move);
+        };
+    });
 }
 
 void describe_drain(CLI::App& app, Arguments& all, const char* name, const char* what, bool away) {
@@ -408,6 +417,9 @@ void describe(CLI::App& app, Arguments& arguments) {
     describe_cluster_commands(app, arguments);
     describe_drain(app, arguments, "drain", "Evacuate a node or a site by live migration", true);
     describe_drain(app, arguments, "undrain", "Let a drained node or site work again", false);
+    describe_snapshots(app, arguments);
+    describe_backups(app, arguments);
+    describe_far_ends(app, arguments);
     describe_bad_day(app, arguments);
     describe_names(app, arguments);
     app.footer("Exit: 0 fine, 1 findings or a refused action, 2 bad usage or unreadable input, "

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "cli/commands.hpp"
+#include "cli/disks/commands.hpp"
 #include "cli/rehearse.hpp"
 
 #include <CLI/CLI.hpp>
@@ -35,6 +36,10 @@ struct Arguments {
     RehearseOptions rehearse;
     StatusOptions status;
     MoveOptions move;
+    SnapshotOptions snapshot;
+    CloneOptions clone;
+    BackupOptions backup;
+    RestoreOptions restore;
     DrainOptions drain;
     ResolveOptions resolve;
     GoLiveOptions go_live;

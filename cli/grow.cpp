@@ -1,5 +1,6 @@
 // A LUN that becomes larger while its VMs run: both disks, the mirror, then the guests.
 #include "cli/commands.hpp"
+#include "cli/disks/guests.hpp"
 #include "cli/edited_topology.hpp"
 #include "cli/live.hpp"
 #include "cli/machines.hpp"
@@ -66,11 +67,7 @@ Status grow(Machines& machines, const site::Topology& topology, const NamedDisk&
         TRY(deploy::growth_steps(topology, machines.reports(), *disk.lun, *disk.volume));
     TRY(machines.take(steps));
     const auto live = TRY(look_at_cluster());
-    const site::ResourceState* mirror = live.state.resource(site::mirror_id(disk.lun->name));
-    const std::string home(mirror == nullptr ? "" : mirror->promoted_on());
-    if (home.empty()) {
-        return fail(ErrorKind::conflict, disk.lun->name + " is promoted nowhere");
-    }
+    const std::string home = TRY(promoted_on(live.state, *disk.lun));
     const auto size = TRY(machines.run(
         {.node = home,
          .what = "read the new size",

@@ -23,15 +23,17 @@ namespace twinsite::cli {
 
 namespace {
 
-/// Whether the command that was given changes the topology file, or the nodes after it.
+/// Whether the command that was given changes the topology file, the nodes, or what is on a disk.
 bool changes_files(const CLI::App& app) {
-    const std::set<std::string> verbs{"deploy", "sync", "lun", "volume", "vm", "node", "move"};
+    const std::set<std::string> verbs{"deploy", "sync", "lun",   "volume",  "vm",
+                                      "node",   "move", "clone", "restore", "snapshot"};
     const CLI::App* command = app.get_subcommands().front();
     if (!verbs.contains(command->get_name())) {
         return false;
     }
     const auto below = command->get_subcommands();
-    return (below.empty() ? command : below.front())->count("--yes") > 0;
+    const auto* yes = (below.empty() ? command : below.front())->get_option_no_throw("--yes");
+    return yes != nullptr && yes->count() > 0;
 }
 
 Exit carry_out(const CLI::App& app, const Arguments& arguments) {

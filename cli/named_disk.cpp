@@ -1,8 +1,7 @@
 #include "cli/named_disk.hpp"
 
 #include <twinsite/base/choice.hpp>
-
-#include <fmt/format.h>
+#include <twinsite/site/check_domain.hpp>
 
 #include <vector>
 
@@ -12,8 +11,7 @@ Result<NamedDisk> find_disk(const site::Topology& topology, const std::string& n
     std::vector<std::string> known;
     for (const site::Lun& lun : topology.luns) {
         for (const site::Volume& volume : lun.volumes) {
-            known.push_back(volume.name.empty() ? lun.name
-                                                : fmt::format("{}/{}", lun.name, volume.name));
+            known.push_back(site::volume_name(lun, volume));
             if (known.back() == name) {
                 return NamedDisk{&lun, &volume};
             }

@@ -4,6 +4,7 @@
 
 #include <twinsite/base/bounded.hpp>
 #include <twinsite/base/text.hpp>
+#include <twinsite/base/vm_attributes.hpp>
 #include <twinsite/log/log.hpp>
 
 #include <fmt/format.h>
@@ -59,6 +60,20 @@ void note_newest_data(const Context& context, const NewestData& newest) {
         }
     }
     tell_cluster(context, newest);
+}
+
+/// What the command says while it moves or restores a disk.
+Status check_mark(const ocf::Request& request, const Definition& definition) {
+    if (const auto why = request.meta(vm_attribute::start_refused); !why.empty()) {
+        return fail(ErrorKind::conflict, printable(why, 100) + ": see \"twinsite status\"");
+    }
+    const std::string required(request.meta(vm_attribute::required_disk));
+    if (!required.empty() &&
+        std::ranges::count(definition.disks, required, &hypervisor::Disk::source) == 0) {
+        return fail(ErrorKind::conflict, "a disk has moved, and this node's config still names the "
+                                         "old one: see \"twinsite status\"");
+    }
+    return {};
 }
 
 } // namespace
@@ -120,6 +135,7 @@ NewestData known_newest_data(const Context& context) {
 }
 
 Status check_newest_data(const Context& context, const Definition& definition) {
+    TRY(check_mark(context.request, definition));
     const std::string node(context.request.meta("on_node"));
     const NewestData known = known_newest_data(context);
     for (const hypervisor::Disk& disk : definition.disks) {

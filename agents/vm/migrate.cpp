@@ -6,6 +6,7 @@
 #include "agents/vm/vm_agent.hpp"
 
 #include <twinsite/base/text.hpp>
+#include <twinsite/base/vm_attributes.hpp>
 #include <twinsite/hypervisor/libvirt.hpp>
 #include <twinsite/log/log.hpp>
 
@@ -141,6 +142,19 @@ ocf::Outcome after_failed_migration(const Context& context, const Definition& de
     return sentence(judgement.reason);
 }
 
+/// libvirt migrates no guest whose disk is being copied, and Pacemaker would restart it instead.
+/// Only the copy of `twinsite move disk` is ours to end; that command tells of it.
+void end_block_copy(const Context& context, const DomainIdentity& identity) {
+    const std::string device(context.request.meta(vm_attribute::block_copy));
+    if (device.empty()) {
+        return;
+    }
+    const auto ended = context.commands.run_ok(
+        {{"virsh", "blockjob", "--abort", "--", identity.name, device}, {}, {}}, briefly(context));
+    log::notice("the copy of disk {} gives way to the migration: {}", device,
+                ended ? "cancelled" : ended.error().message);
+}
+
 } // namespace
 
 ocf::Outcome VmAgent::migrate_to() {
@@ -203,6 +217,7 @@ ocf::Outcome VmAgent::migrate_to() {
                                 fmt::format("not migrated: {}", fits.error().message));
     }
     end_backup(context_, definition->identity);
+    end_block_copy(context_, definition->identity);
     const auto& wishes = context_.settings.migration;
     // In post-copy it runs on the target while its memory is still here.
     const bool arrive_paused =

@@ -3,6 +3,7 @@
 #include <twinsite/base/file.hpp>
 #include <twinsite/base/text.hpp>
 #include <twinsite/deploy/errand.hpp>
+#include <twinsite/deploy/session.hpp>
 
 #include <fmt/format.h>
 
@@ -80,12 +81,8 @@ Result<Answer> send(const Errand& errand, const std::string& node, const std::st
     if (node == self) {
         return carry_out(errand, runner, clock);
     }
-    // The far shell sees two words that never change; everything else goes through stdin.
     const auto output = TRY(runner.run(
-        {.argv = {"ssh", "-o", "BatchMode=yes", "-o", "ConnectTimeout=10", "-o",
-                  "ServerAliveInterval=5", "-l", "root", "--", node, "twinsite", "on-node"},
-         .input = to_text(errand, version),
-         .environment = {}},
+        {.argv = over_ssh(node, "on-node"), .input = to_text(errand, version), .environment = {}},
         deadline));
     return output.ok() ? parse_answer(output.out) : fail(what_ssh_says(output, node));
 }

@@ -1,7 +1,7 @@
 twinsite_library(
   site
   SOURCES
-    change/addition.cpp change/difference.cpp change/domain_like.cpp change/drain.cpp change/go_live.cpp change/interruption.cpp change/maintenance.cpp
+    change/addition.cpp change/difference.cpp change/disk_move.cpp change/domain_like.cpp change/drain.cpp change/go_live.cpp change/interruption.cpp change/maintenance.cpp
     change/merge.cpp change/move.cpp change/new_nodes.cpp change/ownership.cpp change/removal.cpp change/resolve.cpp change/conflicts.cpp
     check/bans.cpp check/capacity.cpp check/configuration.cpp check/constraints.cpp
     check/corosync.cpp check/domain.cpp check/drbd_9.cpp check/identities.cpp check/placement.cpp check/power.cpp
@@ -17,7 +17,7 @@ twinsite_library(
     model/host_memory.cpp model/inventory.cpp model/isolation_options.cpp model/movement.cpp model/ids.cpp
     model/option_names.cpp model/our_resources.cpp model/quoting.cpp model/reach.cpp model/references.cpp model/refuge.cpp model/scores.cpp model/split_marker.cpp
     model/spread.cpp model/state.cpp model/stated_names.cpp model/times.cpp model/topology.cpp model/utilization.cpp
-    model/xml.cpp
+    model/vm_mark.cpp model/xml.cpp
     predict/vms_left.cpp predict/capacity.cpp predict/failure.cpp predict/home_capacity.cpp predict/normal_load.cpp
     predict/packing.cpp predict/partitions.cpp predict/vm_placement.cpp predict/what_if.cpp
     render/cib.cpp render/cib_builder.cpp render/cib_fencing.cpp render/cib_lun.cpp render/cib_vm.cpp

@@ -1,5 +1,6 @@
 // Four machines with packages and empty disks become a cluster by `twinsite deploy` alone.
 #include "lab/scenario/sites.hpp"
+#include "tests/cluster/empty_lab.hpp"
 #include "tests/cluster/lab_session.hpp"
 
 #include <fmt/format.h>
@@ -13,41 +14,10 @@ namespace {
 
 using std::chrono::seconds;
 
-/// An installer's work: the disks were empty.
-void install_guests(Script& script) {
-    const SitePlan& plan = script.stage().plan();
-    for (const auto& [name, guest] : plan.guests) {
-        script.run(plan.home_replica(guest.lun),
-                   fmt::format("offset=$(sed -n \"s/.*<slice.*offset='\\([0-9]*\\)'.*/\\1/p\" "
-                               "/etc/twinsite/vm/{}.xml) && dd if=/lab/state/guest/counter.bin "
-                               "of=$(drbdadm sh-dev {}) oflag=seek_bytes seek=$offset "
-                               "conv=notrunc,fsync status=none",
-                               name, guest.lun));
-    }
-    for (const std::string& node : plan.node_names) {
-        script.run(node, "for guest in $(virsh list --name); do virsh reset $guest; done");
-    }
-}
-
-/// On the admin's node. What it prints becomes part of the report.
-void type(Script& script, const std::string& command) {
-    const TimePoint began = script.stage().now();
-    const std::string said =
-        script.run(script.stage().plan().node_names.front(), command, seconds(1500));
-    script.tell(fmt::format("$ {} ({:.0f} s)\n{}", command,
-                            std::chrono::duration<double>(script.stage().now() - began).count(),
-                            said));
-}
-
 /// Killed at each of its steps, the same command goes on.
 void type_until_done(Script& script, const std::string& arguments) {
     type(script, fmt::format("/lab/source/kill-at-each-step twinsite {} --yes", arguments));
     script.run(script.stage().plan().node_names.front(), "twinsite sync && twinsite plan");
-}
-
-void must_be_refused(Script& script, const std::string& arguments, const std::string& words) {
-    type(script, fmt::format("! twinsite {} --yes >/tmp/said 2>&1 && grep -i '{}' /tmp/said",
-                             arguments, words));
 }
 
 /// First the storage hosts, then the others.
@@ -104,11 +74,8 @@ void have_a_cluster() {
     play({"ready", "a cluster to work on", ready});
 }
 
-/// A pool on both storage nodes; without udev, LVM makes its device files itself.
-constexpr const char* make_pool =
-    "printf 'activation {\\n udev_sync=0\\n udev_rules=0\\n verify_udev_operations=1\\n}\\n' "
-    ">/etc/lvm/lvmlocal.conf && modprobe loop && truncate -s 300M /var/spare && "
-    "vgcreate vg0 $(losetup -f --show /var/spare)";
+constexpr const char* make_pool = "modprobe loop && truncate -s 300M /var/spare && "
+                                  "vgcreate vg0 $(losetup -f --show /var/spare)";
 
 EventResult pools_are_made(Stage& stage) {
     Script script(stage);

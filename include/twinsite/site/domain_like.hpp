@@ -10,6 +10,11 @@
 
 namespace twinsite::site {
 
+/// What libvirt calls VOLUME: its device, or "IQN/NUMBER".
+std::string source_name(const Lun& lun, const Volume& volume);
+/// DISK, a <disk>, is VOLUME as a whole from now on. It logs in as before.
+void set_source(Xml& disk, const Lun& lun, const Volume& volume);
+
 struct NewDomain {
     std::string name;
     const Lun& lun; ///< with the volume that becomes its only disk

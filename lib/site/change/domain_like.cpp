@@ -18,24 +18,9 @@ bool is_disk(const Xml& device) {
 
 /// The disk of MODEL, on another volume.
 Xml disk_like(Xml disk, const Lun& lun, const Volume& volume) {
-    std::vector<Xml> login = disk.ensure("source").children;
-    std::erase_if(login,
-                  [](const Xml& part) { return part.name != "auth" && part.name != "initiator"; });
-    std::erase_if(disk.children, [](const Xml& part) {
-        return part.name == "source" || part.name == "backingStore" || part.name == "serial" ||
-               part.name == "wwn";
-    });
-    disk.set("type", lun.converged() ? "block" : "network");
-    Xml source{"source", {}, {}};
-    if (lun.converged()) {
-        source.set("dev", volume.device);
-    } else {
-        source.set("protocol", "iscsi");
-        source.set("name", fmt::format("{}/{}", lun.target.iqn, volume.number));
-        source.add({"host", {{"name", lun.address.ip}, {"port", "3260"}}, {}});
-        source.children.insert(source.children.end(), login.begin(), login.end());
-    }
-    disk.add(std::move(source));
+    std::erase_if(disk.children,
+                  [](const Xml& part) { return part.name == "serial" || part.name == "wwn"; });
+    set_source(disk, lun, volume);
     return disk;
 }
 
@@ -64,6 +49,30 @@ void rename_files(Xml& xml, const std::string& from, const std::string& to) {
 }
 
 } // namespace
+
+std::string source_name(const Lun& lun, const Volume& volume) {
+    return lun.converged() ? volume.device : fmt::format("{}/{}", lun.target.iqn, volume.number);
+}
+
+void set_source(Xml& disk, const Lun& lun, const Volume& volume) {
+    std::vector<Xml> login = disk.ensure("source").children;
+    std::erase_if(login,
+                  [](const Xml& part) { return part.name != "auth" && part.name != "initiator"; });
+    std::erase_if(disk.children, [](const Xml& part) {
+        return part.name == "source" || part.name == "backingStore";
+    });
+    disk.set("type", lun.converged() ? "block" : "network");
+    Xml source{"source", {}, {}};
+    if (lun.converged()) {
+        source.set("dev", source_name(lun, volume));
+    } else {
+        source.set("protocol", "iscsi");
+        source.set("name", source_name(lun, volume));
+        source.add({"host", {{"name", lun.address.ip}, {"port", "3260"}}, {}});
+        source.children.insert(source.children.end(), login.begin(), login.end());
+    }
+    disk.add(std::move(source));
+}
 
 Xml domain_like(const Xml& model, const NewDomain& wanted,
                 const std::function<std::uint32_t()>& random) {

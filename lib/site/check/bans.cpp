@@ -1,6 +1,7 @@
 #include <twinsite/site/check_live.hpp>
 #include <twinsite/site/ids.hpp>
 #include <twinsite/site/site_map.hpp>
+#include <twinsite/site/vm_mark.hpp>
 
 #include <fmt/format.h>
 
@@ -53,7 +54,7 @@ std::vector<Finding> check_cluster(const Topology& topology, const Xml& cib,
                                    const ClusterState& state) {
     std::vector<Finding> all = check_configuration(topology, cib);
     for (auto part : {check_bans(topology, cib, state), check_state(topology, state),
-                      check_mixed_drbd(topology, state)}) {
+                      check_mixed_drbd(topology, state), check_marks(topology, cib)}) {
         std::move(part.begin(), part.end(), std::back_inserter(all));
     }
     return all;

@@ -16,9 +16,7 @@ struct Disk {
     const Lun& lun;
     const Volume& volume;
 
-    [[nodiscard]] std::string name() const {
-        return volume.name.empty() ? lun.name : fmt::format("{}/{}", lun.name, volume.name);
-    }
+    [[nodiscard]] std::string name() const { return volume_name(lun, volume); }
 };
 
 std::vector<Disk> all_disks(const Topology& topology) {
@@ -243,7 +241,54 @@ bool is_data_disk(const Xml& disk) {
     return disk.name == "disk" && (device.empty() || device == "disk" || device == "lun");
 }
 
+/// That of a partition is counted from a place which the XML does not tell.
+void take_slice(const Xml& source, DomainDisk& disk) {
+    const Xml* slices = source.child("slices");
+    const Xml* slice = slices == nullptr ? nullptr : slices->child("slice");
+    if (slice == nullptr || source.get("dev").find("-part") != std::string_view::npos) {
+        return;
+    }
+    const auto offset = parse_data_size(slice->get("offset"), "b");
+    const auto size = parse_data_size(slice->get("size"), "b");
+    if (offset && size && *size > 0) {
+        disk.offset = static_cast<std::int64_t>(*offset);
+        disk.bytes = static_cast<std::int64_t>(*size);
+    }
+}
+
 } // namespace
+
+std::string volume_name(const Lun& lun, const Volume& volume) {
+    return volume.name.empty() ? lun.name : fmt::format("{}/{}", lun.name, volume.name);
+}
+
+bool DomainDisk::overlaps(const DomainDisk& other) const {
+    return volume != nullptr && volume == other.volume &&
+           (bytes == 0 || other.bytes == 0 ||
+            (offset < other.offset + other.bytes && other.offset < offset + bytes));
+}
+
+std::vector<DomainDisk> domain_disks(const Topology& topology, const Xml& domain) {
+    std::vector<DomainDisk> found;
+    const auto known = all_disks(topology);
+    const Xml* devices = domain.child("devices");
+    for (const Xml& element : devices == nullptr ? std::vector<Xml>{} : devices->children) {
+        const Xml* source = element.child("source");
+        const Xml* target = element.child("target");
+        if (!is_data_disk(element) || source == nullptr || target == nullptr) {
+            continue;
+        }
+        DomainDisk disk{std::string(target->get("dev")), describe(source)};
+        for (const Disk& each : known) {
+            if (is_disk_of(*source, each)) {
+                disk = {disk.device, each.name(), &each.lun, &each.volume};
+            }
+        }
+        take_slice(*source, disk);
+        found.push_back(std::move(disk));
+    }
+    return found;
+}
 
 std::vector<Finding> check_initiator(const Topology& topology, const Vm& vm, const Xml& domain,
                                      const InitiatorTimeouts& timeout) {

@@ -65,6 +65,13 @@ void check_tiebreakers(const Topology& topology, std::vector<Finding>& findings)
     }
 }
 
+/// The command that brings the disk of VM to SITE, as the end of a sentence.
+std::string disk_move_for(const Topology& topology, const std::string& vm, std::string_view site) {
+    const auto lun = std::ranges::find(topology.luns, site, &Lun::home);
+    return fmt::format("\"twinsite move disk {} --to {}\".", vm,
+                       lun == topology.luns.end() ? "LUN" : lun->name);
+}
+
 void check_purity(const Topology& topology, std::vector<Finding>& findings) {
     std::unordered_map<std::string_view, const Lun*> luns;
     for (const Lun& lun : topology.luns) {
@@ -90,10 +97,11 @@ void check_purity(const Topology& topology, std::vector<Finding>& findings) {
                                             vm.name),
                                 "Give the VM LUNs of one site only."});
         } else if (homes.size() == 1 && *homes.begin() != vm.home) {
-            findings.push_back({"vm-lun-site-mismatch", Severity::error, path + "/home",
-                                fmt::format("{} is at home in {}, its LUN {} in {}", vm.name,
-                                            vm.home, vm.luns.front(), *homes.begin()),
-                                "Give both the same home."});
+            findings.push_back(
+                {"vm-lun-site-mismatch", Severity::error, path + "/home",
+                 fmt::format("{} is at home in {}, its LUN {} in {}", vm.name, vm.home,
+                             vm.luns.front(), *homes.begin()),
+                 "Give both the same home, or run " + disk_move_for(topology, vm.name, vm.home)});
         }
     }
     for (const auto& [lun, by_home] : users) {
@@ -101,14 +109,18 @@ void check_purity(const Topology& topology, std::vector<Finding>& findings) {
             continue;
         }
         std::vector<std::string> parts;
+        std::string command;
         for (const auto& [home, vms] : by_home) {
+            if (home != luns.at(lun)->home) {
+                command = disk_move_for(topology, vms.front(), home);
+            }
             parts.push_back(fmt::format("{} of {}", join(vms, ", "), home));
         }
         findings.push_back({"lun-not-site-pure", Severity::error, fmt::format("/luns/{}", lun),
                             fmt::format("{} carries VMs of both sites ({}): when the sites lose "
                                         "each other, one side's data are lost whichever copy wins",
                                         lun, join(parts, "; ")),
-                            "Move the VMs of one site to a LUN of their own."});
+                            "Move the VMs of one site to a LUN of their own: " + command});
     }
 }
 

@@ -57,11 +57,12 @@ constexpr auto kinds = std::to_array<FindingKind>({
     {"lun-not-site-pure", file, "A LUN carries VMs of both sites",
      "When the sites lose each other, one copy of the LUN goes on. The VMs of the other site stand "
      "still, or lose what they wrote.",
-     "Move the VMs of one site to a LUN of their own."},
+     "Move the VMs of one site to a LUN of their own: \"twinsite move disk VM --to LUN\"."},
     {"vm-lun-site-mismatch", file, "A VM and its LUN are at home in different sites",
      "Each of its writes crosses the link between the sites, and the VM stands still when that "
      "link is cut.",
-     "Give both the same home: \"twinsite move vm NAME --to SITE --with-lun\"."},
+     "Give both the same home: \"twinsite move vm NAME --to SITE --with-lun\", or \"twinsite move "
+     "disk NAME --to LUN\"."},
     {"vm-luns-of-several-sites", file, "A VM has LUNs of both sites",
      "Wherever it runs, one of its LUNs is written from the wrong side.",
      "Give the VM LUNs of one site only."},
@@ -216,6 +217,10 @@ constexpr auto kinds = std::to_array<FindingKind>({
     {"fencing-untested", cluster, "A fence device has never answered",
      "Nobody knows whether the nodes behind it can be switched off.",
      "Try \"stonith_admin --reboot NODE\" while nothing runs there."},
+    {"vm-disk-busy", cluster, "A VM's disk is being moved or restored",
+     "Or the command that did so was interrupted. While it is not settled which data count, the VM "
+     "is not started.",
+     "Unless the command that the finding names is still running, run it again."},
     {"drbd-policy-mismatch", cluster, "DRBD does not wait for fencing",
      "Its option \"fencing\" is not resource-and-stonith: acknowledged writes can be lost when the "
      "nodes lose each other.",

@@ -37,6 +37,7 @@ const std::map<std::string_view, Names> libraries{
     {"config", {"base", "site"}},
     {"cluster", {"base", "process", "site"}},
     {"deploy", {"base", "process", "site"}},
+    {"backup", {"base", "deploy", "site"}},
 };
 
 /// The folders of lib/site, and whose private headers each includes besides its own.
@@ -62,6 +63,7 @@ const std::map<std::string_view, Names> c_libraries{
     {"netlink/", {"lib/network"}},
     {"net-snmp/", {"lib/power"}},
     {"curl/", {"lib/http"}},
+    {"gnutls/", {"lib/backup"}},
     {"uuid/", {"lib/target"}},
     {"slirp/", {"lab/wires"}},
     {"CLI/", {"cli"}},

@@ -64,6 +64,20 @@ TEST_F(VmDisks, on_a_snapshot_it_is_degraded_and_does_not_start_from_the_old_dis
     EXPECT_FALSE(host.did("create"));
 }
 
+TEST_F(VmDisks, it_starts_only_on_the_disk_that_counts) {
+    set("force_stop", "true");
+    EXPECT_EQ(perform("stop").code, ExitCode::success);
+    set("config", scratch.write("rot.xml", xml).string());
+    set("CRM_meta_start_refused", "half restored");
+    EXPECT_TRUE(perform("start").reason.starts_with("half restored"));
+    set("CRM_meta_start_refused", "");
+    set("CRM_meta_required_disk", "iqn.2026-11.example:red/1");
+    EXPECT_TRUE(perform("start").reason.starts_with("a disk has moved"));
+    EXPECT_FALSE(host.did("create"));
+    set("CRM_meta_required_disk", "iqn.2026-11.example:red/0");
+    EXPECT_EQ(perform("start").code, ExitCode::success);
+}
+
 TEST_F(VmDisks, a_merged_snapshot_is_forgotten) {
     take_snapshot();
     EXPECT_EQ(perform("monitor").code, ExitCode::degraded);

@@ -1,0 +1,99 @@
+// The command lines of this folder. Inline, because each file that parses options compiles all of
+// CLI11 again.
+#pragma once
+
+#include "cli/arguments.hpp"
+
+namespace twinsite::cli {
+
+/// COMMAND calls RUN with HOW, a member of ALL.
+template <typename How>
+CLI::App* runs(CLI::App* command, Arguments& all, Exit (*run)(const Options&, const How&),
+               const How& how) {
+    return command->callback(
+        [&all, run, &how] { all.action = [&all, run, &how] { return run(all.options, how); }; });
+}
+
+inline CLI::Option* add_subject(CLI::App* command, std::string& subject) {
+    return command->add_option("SUBJECT", subject, "A VM or a LUN; vm:NAME or lun:NAME says which")
+        ->required();
+}
+
+inline void add_no_freeze(CLI::App* command, bool& no_freeze) {
+    command->add_flag("--no-freeze", no_freeze, "Do not ask guest agents to freeze file systems");
+}
+
+inline void describe_snapshots(CLI::App& app, Arguments& all) {
+    auto* snapshot =
+        app.add_subcommand("snapshot", "Create, list, remove or roll back to snapshots");
+    snapshot->require_subcommand(1);
+    SnapshotOptions& how = all.snapshot;
+    const auto add = [&](const char* name, const char* what, auto run) {
+        return runs(snapshot->add_subcommand(name, what), all, run, how);
+    };
+    auto* create = add("create", "Take one of all disks of a VM or LUN", run_snapshot_create);
+    add_subject(create, how.subject);
+    create->add_option("NAME", how.name, "Its name; by default the date and time");
+    add_no_freeze(create, how.no_freeze);
+    add_subject(add("list", "Those on all nodes", run_snapshot_list), how.subject)->required(false);
+    for (auto* command : {add("remove", "Remove one", run_snapshot_remove),
+                          add("rollback", "Overwrite the disks with one; their VMs must be stopped",
+                              run_snapshot_rollback)}) {
+        add_subject(command, how.subject);
+        command->add_option("NAME", how.name, "The snapshot")->required();
+        command->add_flag("--yes", how.yes, "Do it");
+    }
+
+    auto* clone = runs(app.add_subcommand("clone", "Add a VM that is a copy of another"), all,
+                       run_clone, all.clone);
+    clone->add_option("VM", all.clone.vm, "The original; it goes on running")->required();
+    clone->add_option("NAME", all.clone.name, "The name of the copy")->required();
+    clone->add_option("--to", all.clone.to, "LUN or LUN/VOLUME that no VM uses")->required();
+    add_no_freeze(clone, all.clone.no_freeze);
+    clone->add_flag("--yes", all.clone.yes, "Do it");
+}
+
+inline void describe_backups(CLI::App& app, Arguments& all) {
+    auto* backup =
+        runs(app.add_subcommand("backup", "Back a VM or LUN up, from its unpromoted copy"), all,
+             run_backup, all.backup);
+    add_subject(backup, all.backup.subject);
+    backup
+        ->add_option("--to", all.backup.to,
+                     "A folder, ssh://[USER@]HOST[:PORT]/FOLDER, or - for a raw image")
+        ->required();
+    backup->add_option("--keep", all.backup.keep, "Then remove all but so many backups")
+        ->check(CLI::Range(1U, 1U << 20));
+    backup->add_flag("--full", all.backup.full, "Also write the blocks that are there already");
+    add_no_freeze(backup, all.backup.no_freeze);
+
+    RestoreOptions& how = all.restore;
+    auto* restore = runs(app.add_subcommand("restore", "List, verify or restore backups"), all,
+                         run_restore, how);
+    add_subject(restore, how.subject);
+    restore->add_option("--from", how.from, "Where the backups are")->required();
+    restore->add_option("--backup", how.number, "Its number; by default the newest")
+        ->check(CLI::Range(std::int64_t{1}, std::int64_t{1} << 40));
+    restore
+        ->add_option("--to", how.to, "A volume that no VM uses, for each disk; by default in place")
+        ->delimiter(',')
+        ->allow_extra_args(false);
+    auto* yes = restore->add_flag("--yes", how.yes, "Do it");
+    auto* list = restore->add_flag("--list", how.list, "Only list the backups")->excludes(yes);
+    restore->add_flag("--verify", how.verify, "Only read the backup, and check its digests")
+        ->excludes(yes)
+        ->excludes(list);
+}
+
+/// In no group, so that --help does not show them.
+inline void describe_far_ends(CLI::App& app, Arguments& all) {
+    app.add_subcommand("session")->group("")->callback([&all] { all.action = run_session; });
+    for (const auto& [name, run] : {std::pair("end-disk-move", &run_end_disk_move),
+                                    std::pair("record-disk-move", &run_record_disk_move)}) {
+        runs(app.add_subcommand(name)->group(""), all, run, all.move.name)
+            ->add_option("VM", all.move.name)
+            ->required();
+    }
+}
+
+} // namespace twinsite::cli

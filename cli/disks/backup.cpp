@@ -1,0 +1,183 @@
+#include "cli/disks/commands.hpp"
+#include "cli/disks/storage.hpp"
+#include "cli/json.hpp"
+#include "cli/local_node.hpp"
+#include "cli/progress.hpp"
+
+#include <twinsite/backup/store.hpp>
+#include <twinsite/base/file.hpp>
+#include <twinsite/base/text.hpp>
+
+#include <fmt/format.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <cstdio>
+#include <filesystem>
+
+namespace twinsite::cli {
+
+namespace {
+
+struct Place {
+    Session session;
+    std::string folder; ///< of one subject's backups
+};
+
+Result<Place> open_place(const std::string& where, std::string key) {
+    constexpr std::string_view ssh = "ssh://";
+    std::ranges::replace(key, ':', '-');
+    if (!where.empty() && where.find("://") == std::string::npos) {
+        Session here = TRY(session_with(own_name()));
+        return Place{std::move(here), std::filesystem::absolute(where) / key};
+    }
+    const auto path = where.find('/', ssh.size());
+    if (!where.starts_with(ssh) || path == std::string::npos || path == ssh.size()) {
+        return fail(ErrorKind::invalid_config,
+                    fmt::format("\"{}\" is neither a folder nor ssh://[USER@]HOST[:PORT]/FOLDER",
+                                printable(where)));
+    }
+    const std::string host = where.substr(0, path);
+    Session there = TRY(Session::open(host.substr(ssh.size()),
+                                      deploy::over_ssh(host, "session", {}), TWINSITE_VERSION));
+    return Place{std::move(there), std::filesystem::path(where.substr(path)) / key};
+}
+
+Status back_up_to_stdout(const Options& options, const site::Topology& topology,
+                         const Subject& subject, const BackupOptions& how) {
+    if (subject.disks.size() != 1 || options.json || how.keep != 0 ||
+        ::isatty(STDOUT_FILENO) == 1) {
+        return fail(ErrorKind::invalid_config,
+                    "--to - writes the raw image of a single disk to a pipe "
+                    "or file, without --keep and --output");
+    }
+    Storage storage(options, topology, true);
+    const Snapshots taken = TRY(storage.take(subject, backup::temporary, !how.no_freeze));
+    const Images images = TRY(storage.images(subject, taken));
+    for (std::int64_t block = 0; block < images.front().blocks(); ++block) {
+        const std::string bytes = TRY(images.front().read(block));
+        if (std::fwrite(bytes.data(), 1, bytes.size(), stdout) != bytes.size()) {
+            return fail(error_from_errno(errno, "standard output"));
+        }
+    }
+    return storage.discard();
+}
+
+Status back_up(const Options& options, const site::Topology& topology, const Subject& subject,
+               const BackupOptions& how) {
+    const Progress progress(options);
+    Place place = TRY(open_place(how.to, subject.key));
+    backup::Store store(place.session, place.folder);
+    TRY(store.open_for(topology.cluster));
+    Storage storage(options, topology);
+    const Snapshots taken = TRY(storage.take(subject, backup::temporary, !how.no_freeze));
+    backup::Contents contents{topology.cluster, taken.front().time, {}};
+    contents.images = TRY(storage.images(subject, taken));
+    for (const Subject::User& user : subject.users) {
+        contents.files[user.vm->name + ".xml"] = TRY(read_file(user.vm->config));
+    }
+    progress.doing(place.session.name(), "write to " + place.folder);
+    const auto added = TRY(store.add(contents, how.full).map_error([](const Error& error) {
+        return error.in("no backup was made");
+    }));
+    const Status tidy = storage.discard().and_then([&] { return store.prune(how.keep); });
+    if (options.json) {
+        print_json(
+            {{"backup", added.number}, {"bytes", added.bytes}, {"new_bytes", added.new_bytes}},
+            true);
+    }
+    progress.end(fmt::format("Backup {} of {}: {}, of which {} are new.", added.number, how.subject,
+                             in_mib(added.bytes), in_mib(added.new_bytes)));
+    return tidy.map_error(
+        [](const Error& error) { return error.in("the backup is good, but cleaning up failed"); });
+}
+
+void show(const Options& options, std::int64_t number, const backup::Manifest& manifest) {
+    Json disks = Json::array();
+    std::vector<std::string> words;
+    for (const backup::Manifest::Disk& disk : manifest.disks) {
+        disks.push_back({{"name", disk.name}, {"bytes", disk.bytes}});
+        words.push_back(fmt::format("{} ({})", disk.name, in_mib(disk.bytes)));
+    }
+    if (options.json) {
+        print_json({{"backup", number},
+                    {"cluster", manifest.cluster},
+                    {"taken", manifest.time},
+                    {"disks", std::move(disks)}},
+                   true);
+    } else {
+        fmt::print("Backup {}, taken in {} at {}: {}\n", number, manifest.cluster,
+                   local_time(manifest.time), join(words, ", "));
+    }
+}
+
+/// One that is damaged does not hide the others.
+Status list(const Options& options, backup::Store& store,
+            const std::vector<std::int64_t>& numbers) {
+    Status all;
+    for (const std::int64_t number : numbers) {
+        const Status shown =
+            store.manifest(number).map([&](const auto& read) { show(options, number, read); });
+        all = all ? shown : all;
+    }
+    return all;
+}
+
+Status restore(const Options& options, const site::Topology& topology, const RestoreOptions& how,
+               backup::Store& store, const backup::Manifest& manifest) {
+    const Progress progress(options);
+    Storage storage(options, topology);
+    const Images images = store.images(manifest);
+    const std::string target = how.to.empty() ? how.subject : join(how.to, ", ");
+    if (how.to.empty()) {
+        const Subject subject = TRY(find_subject(topology, how.subject));
+        TRY(storage.overwrite(subject, images, false));
+        if (how.yes) {
+            progress.doing(own_name(), "verify the backup before anything is overwritten");
+            TRY(store.verify(manifest));
+            TRY(storage.overwrite(subject, images, true));
+        }
+    } else {
+        TRY(storage.fill(how.to, images, how.yes));
+    }
+    progress.end(how.yes ? fmt::format("It is restored to {}.", target)
+                         : fmt::format("It would overwrite {}. Add --yes to do it.", target));
+    return {};
+}
+
+} // namespace
+
+Exit run_backup(const Options& options, const BackupOptions& how) {
+    return with_topology(options, [&](const site::Topology& topology) -> Status {
+        const Subject subject = TRY(find_subject(topology, how.subject));
+        return how.to == "-" ? back_up_to_stdout(options, topology, subject, how)
+                             : back_up(options, topology, subject, how);
+    });
+}
+
+Exit run_restore(const Options& options, const RestoreOptions& how) {
+    return with_topology(options, [&](const site::Topology& topology) -> Status {
+        const std::string key = TRY(subject_key(topology, how.subject));
+        Place place = TRY(open_place(how.from, key));
+        backup::Store store(place.session, place.folder);
+        TRY(how.list ? Status() : store.open_to_read());
+        const auto numbers = TRY(store.numbers());
+        if (numbers.empty()) {
+            return fail(ErrorKind::not_found, place.folder + " has no finished backup");
+        }
+        if (how.list) {
+            return list(options, store, numbers);
+        }
+        const std::int64_t number = how.number == 0 ? numbers.back() : how.number;
+        const backup::Manifest manifest = TRY(store.manifest(number));
+        show(options, number, manifest);
+        if (!how.verify) {
+            return restore(options, topology, how, store, manifest);
+        }
+        return store.verify(manifest).map(
+            [&] { Progress(options).end("All of its blocks are good."); });
+    });
+}
+
+} // namespace twinsite::cli

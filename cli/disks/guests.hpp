@@ -1,0 +1,61 @@
+// What the commands of this folder share: sessions with nodes, their guests and volumes.
+#pragma once
+
+#include "cli/command.hpp"
+#include "cli/live.hpp"
+#include "cli/named_disk.hpp"
+
+#include <twinsite/deploy/session.hpp>
+#include <twinsite/site/cib_values.hpp>
+
+#include <functional>
+#include <string>
+
+namespace twinsite::cli {
+
+using deploy::Session;
+
+/// Over ssh, unless NODE is this one.
+Result<Session> session_with(const std::string& node);
+/// The file of this program.
+std::string own_program();
+
+/// Loads the topology for WORK, and reports WORK's error.
+Exit with_topology(const Options& options,
+                   const std::function<Status(const site::Topology&)>& work);
+
+/// Never null. Error invalid_config, naming the nearest.
+Result<const site::Vm*> find_vm(const site::Topology& topology, const std::string& name);
+/// From its file on this node. It has a <name>.
+Result<site::Xml> read_domain(const site::Vm& vm);
+/// The guest of that DOMAIN as it runs on HOST.
+Result<site::Xml> live_domain(Session& host, const site::Xml& domain);
+/// Whether it has the STATE "running" or "paused" there; with "" whether it has a process.
+Result<bool> guest_is(Session& host, const site::Xml& domain, const std::string& state);
+/// `virsh VERB` for it.
+Session::Words virsh(const char* verb, const site::Xml& domain, Session::Words more = {});
+/// Error conflict: it runs on other disks than DOMAIN's, so those do not have its data.
+Status check_runs_as_configured(Session& host, const site::Topology& topology,
+                                const site::Xml& domain);
+
+/// Where VM runs; "" when it is known to be stopped. Error conflict: that is changing, or unknown.
+Result<std::string> host_of(const site::ClusterState& state, const std::string& vm);
+
+/// The mark of VM becomes VALUES (vm_mark.hpp); none removes it. THROUGH: a session with any node.
+Status set_mark(Session& through, const std::string& vm, const site::Values& values);
+/// Error conflict: VM has a mark.
+Status check_unmarked(const site::Xml& cib, const std::string& vm);
+
+/// The volume NAME, to be overwritten. Error conflict: a VM lives on it, or is moving there.
+Result<NamedDisk> find_unused(const site::Topology& topology, const std::string& name);
+/// Error conflict: nowhere.
+Result<std::string> promoted_on(const site::ClusterState& state, const site::Lun& lun);
+/// In bytes, as guests see it. NODE has a copy, promoted or not.
+Result<std::int64_t> size_of(Session& node, const site::Volume& volume);
+/// Error conflict: DISK has ROOM bytes, fewer than NEEDED.
+Status check_fits(const NamedDisk& disk, std::int64_t room, std::int64_t needed);
+
+/// "12 MiB", rounded up.
+std::string in_mib(std::int64_t bytes);
+
+} // namespace twinsite::cli

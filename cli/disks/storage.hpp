@@ -1,0 +1,62 @@
+// The storage nodes: snapshots below the copies of the mirrors, and writing through the mirrors.
+#pragma once
+
+#include "cli/disks/guests.hpp"
+#include "cli/disks/quiesce.hpp"
+
+#include <twinsite/backup/blocks.hpp>
+#include <twinsite/backup/snapshot.hpp>
+
+#include <map>
+#include <vector>
+
+namespace twinsite::cli {
+
+using Snapshots = std::vector<backup::Snapshot>;
+using Images = std::vector<backup::Image>;
+
+class Storage {
+public:
+    /// OPTIONS and TOPOLOGY outlive it, and it outlives its images. QUIET: stdout carries data.
+    Storage(const Options& options, const site::Topology& topology, bool quiet = false);
+
+    /// Of the subject KEY, or of all with "", on the nodes that answer.
+    Result<Snapshots> list(const std::string& key);
+    /// Error: a node that was asked for anything did not answer.
+    [[nodiscard]] Status all_answered() const;
+    Status remove(const Snapshots& snapshots);
+
+    /// Unless they are kept, the nodes remove them when this ends, however it does.
+    Result<Snapshots> take(const Subject& subject, const std::string& name, bool freeze);
+    Status keep(const Snapshots& snapshots);
+    /// Removes them now.
+    Status discard();
+
+    /// The disks of SUBJECT as SNAPSHOTS have them. Reading those of take() fails once their copy
+    /// is promoted: its disks are then needed for the guests.
+    Result<Images> images(const Subject& subject, const Snapshots& snapshots);
+
+    /// Overwrites the disks of SUBJECT, whose VMs have to be stopped. Once it has begun, they do
+    /// not start until it has been done to its end. Without YES it is only checked.
+    Status overwrite(const Subject& subject, const Images& images, bool yes);
+    /// The same for VOLUMES, one for each image, that no VM uses.
+    Status fill(const std::vector<std::string>& volumes, const Images& images, bool yes);
+
+private:
+    Result<Session*> session(const std::string& node);
+    Result<backup::Copy> look_at_copy(const site::Lun& lun, const std::string& node);
+    Result<std::string> node_for(const site::Lun& lun);
+    Status make_way(const Subject& subject, const std::string& name);
+    Status check_copies(bool current);
+    Result<backup::Device> device_for(const site::DomainDisk& disk, const backup::Image& image);
+    Status write(const Images& images, const std::vector<backup::Device>& devices);
+
+    const Options& options_;
+    const site::Topology& topology_;
+    Tell tell_;
+    std::map<std::string, Result<Session>> sessions_;
+    std::map<const site::Lun*, backup::Copy> copies_; ///< that take() has chosen, as they were then
+    TimePoint next_look_;
+};
+
+} // namespace twinsite::cli

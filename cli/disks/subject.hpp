@@ -1,0 +1,32 @@
+// The VM or LUN that a snapshot or a backup is of.
+#pragma once
+
+#include <twinsite/base/result.hpp>
+#include <twinsite/site/check_domain.hpp>
+
+#include <string>
+#include <vector>
+
+namespace twinsite::cli {
+
+/// It points into the topology.
+struct Subject {
+    struct User {
+        const site::Vm* vm = nullptr;
+        site::Xml domain;
+    };
+
+    std::string key; ///< "vm:web", "lun:red"
+    /// All on volumes. Those of a LUN have the names of the volumes for their devices.
+    std::vector<site::DomainDisk> disks{};
+    std::vector<User> users{}; ///< all VMs that can write to them
+
+    [[nodiscard]] bool is_vm() const { return key.starts_with("vm:"); }
+};
+
+/// Error invalid_config: WORD is the name of none, or of two.
+Result<std::string> subject_key(const site::Topology& topology, const std::string& word);
+/// Errors besides: a domain XML cannot be read; conflict for a VM with a disk that is on no LUN.
+Result<Subject> find_subject(const site::Topology& topology, const std::string& word);
+
+} // namespace twinsite::cli

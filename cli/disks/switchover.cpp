@@ -1,0 +1,280 @@
+#include "cli/disks/switchover.hpp"
+
+#include "cli/disks/commands.hpp"
+#include "cli/fleet.hpp"
+#include "cli/local_node.hpp"
+#include "cli/named_disk.hpp"
+
+#include <twinsite/base/file.hpp>
+#include <twinsite/base/text.hpp>
+#include <twinsite/config/edit.hpp>
+#include <twinsite/config/topology_file.hpp>
+#include <twinsite/site/vm_mark.hpp>
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+
+namespace twinsite::cli {
+
+namespace {
+
+using site::Guest;
+using Phase = site::DiskMove::Phase;
+
+/// For a node that does not answer to be fenced.
+constexpr std::chrono::minutes to_be_fenced{5};
+constexpr Milliseconds to_answer{45000};
+constexpr Milliseconds between_looks{500};
+
+bool is_down(const Result<Live>& live, const std::string& name) {
+    const site::NodeState* node = live ? live->state.node(name) : nullptr;
+    return node != nullptr && live->state.quorate && !node->online && !node->unclean &&
+           !node->pending;
+}
+
+/// Those that are known to be down are not asked.
+Answers run_on_all(const site::Topology& topology, const Session::Words& argv) {
+    const auto live = look_at_cluster();
+    std::map<std::string, deploy::Errand> errands;
+    for (const site::Node& node : topology.nodes) {
+        if (!is_down(live, node.name)) {
+            errands[node.name].run = {.argv = argv, .input = {}};
+        }
+    }
+    return ask_each(errands, to_answer);
+}
+
+Result<std::optional<site::DiskMove>> move_in_cluster(const std::string& vm) {
+    const auto live = TRY(look_at_cluster());
+    return site::disk_move_in(vm, site::mark_of(live.cib, vm));
+}
+
+/// With the host of MOVE, or with this node once that is known to be down.
+Result<Session> session_to_end(const site::DiskMove& move) {
+    SystemClock clock;
+    const Deadline deadline = Deadline::after(clock, to_be_fenced);
+    while (true) {
+        auto session = session_for_move(move.host, move.vm);
+        // A host that has just been fenced answers before its libvirt and its Pacemaker do.
+        const Status ready =
+            session ? session->execute({"crm_node", "--quorum"}) : fail(session.error());
+        if (ready) {
+            return session;
+        }
+        const bool has_guest = session && session->execute({"pgrep", "^qemu"});
+        if (move.phase == Phase::moved || (!has_guest && is_down(look_at_cluster(), move.host))) {
+            return session_for_move(own_name(), move.vm);
+        }
+        if (deadline.passed(clock)) {
+            return fail(ready.error().in("the guest's host is neither in the cluster nor fenced"));
+        }
+        clock.pause(between_looks);
+    }
+}
+
+Status record_in_domain(const site::Topology& topology, const site::Vm& vm,
+                        const site::DiskMove& move) {
+    const auto before = read_file(vm.config);
+    if (!before && before.error().kind == ErrorKind::not_found) {
+        return {}; // a node that runs no VMs
+    }
+    const NamedDisk to = TRY(find_disk(topology, move.to));
+    site::Xml domain = TRY(before.and_then(cluster::parse_xml));
+    if (std::ranges::count(site::domain_disks(topology, domain), to.volume,
+                           &site::DomainDisk::volume) > 0) {
+        return {};
+    }
+    site::Xml* disk = site::disk_called(domain, move.device);
+    if (disk == nullptr) {
+        return fail(ErrorKind::conflict, fmt::format("{} has no disk {}", vm.config, move.device));
+    }
+    *disk = site::moved_disk(*disk, move, *to.lun, *to.volume);
+    TRY(replace_file(vm.config + ".before-move", *before, 0600)); // it has the comments
+    return rewrite_file(vm.config, site::to_text(domain));
+}
+
+Status record_in_topology(const std::string& file, const site::Vm& vm, const site::DiskMove& move) {
+    const auto key = [&](std::string_view name) {
+        return std::array<std::string_view, 3>{"vms", vm.name, name};
+    };
+    std::string text = TRY(read_file(file, 64 * default_file_limit));
+    text = TRY(
+        config::set_member(text, key("luns"), fmt::format("[\"{}\"]", join(move.luns, "\", \""))));
+    if (move.home != vm.home) {
+        text = TRY(config::set_string(text, key("home"), move.home));
+        text = config::remove_member(text, key("host")).value_or(text); // one of the old site
+    }
+    const auto loaded = TRY(config::parse_topology(text));
+    return loaded.topology ? rewrite_file(file, text)
+                           : fail(ErrorKind::conflict, loaded.findings.front().problem);
+}
+
+} // namespace
+
+Result<Session> session_for_move(const std::string& host, const std::string& vm) {
+    Session session = TRY(session_with(host));
+    TRY(session.lock(fmt::format("/run/twinsite-move-{}.lock", vm), to_be_fenced));
+    TRY(session.limit_silence(longest_silence_in_move));
+    return session;
+}
+
+std::vector<std::string> Switchover::nodes_without_mark() const {
+    const site::Xml mark = site::mark_xml(move_.vm, site::to_mark(move_));
+    std::string path = fmt::format("//meta_attributes[@id='{}']", mark.get("id"));
+    for (const site::Xml& pair : mark.children) {
+        path += fmt::format("[nvpair[@id='{}'][@value='{}']]", pair.get("id"), pair.get("value"));
+    }
+    std::vector<std::string> nodes;
+    for (const auto& [node, answer] :
+         run_on_all(topology_, {"cibadmin", "--query", "--xpath", path})) {
+        if (!answer || !answer->output.ok()) {
+            nodes.push_back(node);
+        }
+    }
+    return nodes;
+}
+
+/// A change that only this side of a cut has may be undone by the other side.
+Status Switchover::enter(Phase phase) {
+    move_.phase = phase;
+    TRY(set_mark(session_, move_.vm, site::to_mark(move_)));
+    SystemClock clock;
+    std::vector<std::string> lacking;
+    poll_until(clock, Deadline::after(clock, to_be_fenced), between_looks, [&] {
+        lacking = nodes_without_mark();
+        return lacking.empty() || !session_.keep_alive();
+    });
+    return lacking.empty()
+               ? Status()
+               : fail(ErrorKind::timeout,
+                      fmt::format("{} neither confirms the switch nor is fenced", lacking.front()));
+}
+
+Status Switchover::begin() {
+    progress_.doing(move_.host, "keep Pacemaker away from " + move_.vm);
+    if (!TRY(guest_is(session_, domain_, "running"))) {
+        return fail(ErrorKind::conflict, move_.vm + " was paused or stopped meanwhile");
+    }
+    TRY(enter(Phase::switching));
+    progress_.doing(move_.host, "pause " + move_.vm);
+    TRY(session_.execute(virsh("suspend", domain_)));
+    progress_.doing(move_.host, fmt::format("switch {} to {}", move_.device, move_.to));
+    return session_.execute(virsh("blockjob", domain_, {move_.device, "--pivot"}));
+}
+
+/// Without a block job the guest's disk can no longer change.
+Result<Guest> Switchover::end_copy() {
+    Status cancelled;
+    for (const bool first_look : {true, false}) {
+        if (session_.name() != move_.host || !TRY(guest_is(session_, domain_, ""))) {
+            return Guest::gone;
+        }
+        site::Xml live = TRY(live_domain(session_, domain_));
+        const site::Xml* disk = site::disk_called(live, move_.device);
+        if (disk == nullptr || disk->child("mirror") == nullptr) {
+            const auto on_new = std::ranges::count(site::domain_disks(topology_, live), move_.to,
+                                                   &site::DomainDisk::place);
+            return on_new > 0 ? Guest::on_new_disk : Guest::on_old_disk;
+        }
+        if (first_look) {
+            cancelled = session_.execute(virsh("blockjob", domain_, {move_.device, "--abort"}));
+        }
+    }
+    TRY(cancelled);
+    return fail(ErrorKind::conflict, "the copy does not end when it is cancelled");
+}
+
+Status Switchover::resume() {
+    if (session_.name() != move_.host || !TRY(guest_is(session_, domain_, "paused"))) {
+        return {};
+    }
+    progress_.doing(move_.host, "resume " + move_.vm);
+    return session_.execute(virsh("resume", domain_));
+}
+
+/// Each node edits its own files: an admin may have changed them while the disk was copied.
+Status Switchover::record() {
+    progress_.doing(own_name(), "write the new disk into every node's files");
+    const Answers answers = run_on_all(topology_, {"twinsite", "record-disk-move", "--", move_.vm});
+    for (const site::Node& node : topology_.nodes) {
+        const auto found = answers.find(node.name);
+        std::string why = "it is down";
+        if (found != answers.end()) {
+            const auto& answer = found->second;
+            if (answer && answer->output.ok()) {
+                continue;
+            }
+            why = answer ? answer->output.error_text() : answer.error().message;
+        }
+        TRY(enter(Phase::moved));
+        return fail(
+            ErrorKind::unreachable,
+            fmt::format("{} of {} is now on {}, but {} still has the old files ({}) and will "
+                        "not start it: run the command again when that is mended",
+                        move_.device, move_.vm, move_.to, node.name, why));
+    }
+    return {};
+}
+
+Result<std::string> Switchover::end() {
+    if (move_.phase != Phase::moved) {
+        const Guest guest = TRY(end_copy());
+        switch (site::ending_of(move_.phase, guest)) {
+        case site::Ending::contradiction:
+            return fail(
+                ErrorKind::conflict,
+                fmt::format("{} was started by hand on its old disk, but its newest data are "
+                            "on {}: shut it down, then run the command again",
+                            move_.vm, move_.to));
+        case site::Ending::give_up:
+            TRY(move_.phase == Phase::switching ? resume() : Status());
+            TRY(set_mark(session_, move_.vm, {}));
+            return fmt::format("{} of {} stays on its old disk", move_.device, move_.vm);
+        case site::Ending::complete:
+            progress_.doing(move_.host, "tell all nodes that the new disk counts");
+            TRY(enter(Phase::switched));
+            TRY(resume());
+        }
+    }
+    TRY(record());
+    TRY(set_mark(session_, move_.vm, {}));
+    return fmt::format("{} of {} is now on {}", move_.device, move_.vm, move_.to);
+}
+
+Result<std::string> end_disk_move(const site::Topology& topology, const Progress& progress,
+                                  const site::Vm& vm) {
+    const auto seen = TRY(move_in_cluster(vm.name));
+    if (!seen) {
+        return "";
+    }
+    Session session = TRY(session_to_end(*seen));
+    const auto move = TRY(move_in_cluster(vm.name)); // whoever had the lock has gone on
+    if (!move || move->host != seen->host) {
+        return "";
+    }
+    const site::Xml domain = TRY(read_domain(vm));
+    return Switchover(topology, progress, session, domain, *move).end();
+}
+
+Exit run_end_disk_move(const Options& options, const std::string& vm) {
+    return with_topology(options, [&](const site::Topology& topology) -> Status {
+        const site::Vm* known = TRY(find_vm(topology, vm));
+        return end_disk_move(topology, Progress(options), *known).map([](const std::string&) {});
+    });
+}
+
+Exit run_record_disk_move(const Options& options, const std::string& vm) {
+    return with_topology(options, [&](const site::Topology& topology) -> Status {
+        const site::Vm* known = TRY(find_vm(topology, vm));
+        const auto move = TRY(move_in_cluster(vm));
+        if (!move || site::ending_of(move->phase, Guest::gone) != site::Ending::complete) {
+            return fail(ErrorKind::conflict, "the cluster knows of no disk that has moved");
+        }
+        TRY(record_in_domain(topology, *known, *move));
+        return record_in_topology(options.topology, *known, *move);
+    });
+}
+
+} // namespace twinsite::cli

@@ -1,0 +1,53 @@
+// The end of a disk's move (docs/dev/decisions/0086). One that went well and one that was
+// interrupted end by the same steps.
+#pragma once
+
+#include "cli/disks/guests.hpp"
+#include "cli/progress.hpp"
+
+#include <twinsite/site/disk_move.hpp>
+
+namespace twinsite::cli {
+
+/// A guest may be paused, and wait for another command to take over.
+inline constexpr std::chrono::minutes longest_silence_in_move{3};
+
+/// With HOST, once what a command that was killed still does for VM there has ended.
+Result<Session> session_for_move(const std::string& host, const std::string& vm);
+
+class Switchover {
+public:
+    /// All references outlive it. SESSION: from session_for_move(), with the host of MOVE, or with
+    /// another node when the guest's state no longer matters or that host is known to be down.
+    Switchover(const site::Topology& topology, const Progress& progress, Session& session,
+               const site::Xml& domain, site::DiskMove move)
+        : topology_(topology)
+        , progress_(progress)
+        , session_(session)
+        , domain_(domain)
+        , move_(std::move(move)) {}
+
+    /// The copy has caught up: the guest is paused, and gets the new disk.
+    Status begin();
+    /// Returns a sentence: which disk counts. Afterwards the VM has no mark, unless it is an error.
+    Result<std::string> end();
+
+private:
+    Status enter(site::DiskMove::Phase phase);
+    [[nodiscard]] std::vector<std::string> nodes_without_mark() const;
+    Result<site::Guest> end_copy();
+    Status resume();
+    Status record();
+
+    const site::Topology& topology_;
+    const Progress& progress_;
+    Session& session_;
+    const site::Xml& domain_;
+    site::DiskMove move_;
+};
+
+/// Switchover::end() for the move that the cluster knows of; "" when there is none.
+Result<std::string> end_disk_move(const site::Topology& topology, const Progress& progress,
+                                  const site::Vm& vm);
+
+} // namespace twinsite::cli

@@ -1,0 +1,66 @@
+// Snapshots of LVM below one copy of a mirror. All that is known of one stands in its tags, so
+// there is no list that could be wrong; what lacks them is another tool's. Pure.
+#pragma once
+
+#include <twinsite/base/result.hpp>
+#include <twinsite/site/topology.hpp>
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+namespace twinsite::backup {
+
+/// Of one volume. Those with the same subject, name and time were taken together.
+struct Snapshot {
+    enum class State { unfinished, good, overflowed };
+
+    std::string subject; ///< "vm:web", "lun:red"
+    std::string name;
+    std::int64_t time = 0;  ///< seconds since 1970
+    std::string volume{};   ///< "red/data"
+    std::int64_t bytes = 0; ///< of the volume, without DRBD's metadata
+    std::string node{};
+    std::string path{};
+    State state = State::unfinished;
+
+    bool operator==(const Snapshot&) const = default;
+};
+std::string_view to_string(Snapshot::State state);
+
+/// The name of those that last for one command. Nobody else can give it.
+inline constexpr const char* temporary = "_temporary";
+/// Error invalid_config.
+Status check_snapshot_name(const std::string& name);
+
+/// Error conflict: those of one name cannot be rolled back to.
+Status check_rollback(const std::vector<Snapshot>& parts);
+
+using Words = std::vector<std::string>;
+
+/// What this prints is the LISTING of the next two.
+Words list_command();
+std::vector<Snapshot> snapshots_in(const std::string& node, std::string_view listing);
+/// Sets the path of SNAPSHOT, which is to be one of DISK.
+/// Errors: conflict when that is no logical volume, or there is no room.
+Result<Words> create_command(Snapshot& snapshot, const std::string& disk, std::string_view listing);
+/// Makes it "good".
+Words finish_command(const Snapshot& snapshot);
+/// Succeeds also when there is none.
+Words remove_command(const Snapshot& snapshot);
+
+/// One copy of a mirror, by `drbdadm role` and `drbdadm dstate`.
+struct Copy {
+    std::string node;
+    bool promoted = false;
+    bool current = false; ///< it has every write that was acknowledged
+
+    bool operator==(const Copy&) const = default;
+};
+Copy copy_from(const site::Lun& lun, const std::string& node, std::string_view roles,
+               std::string_view disk_states);
+/// Where a snapshot costs the guests least. Error conflict: none is current.
+Result<Copy> choose_copy(const site::Topology& topology, const site::Lun& lun,
+                         std::vector<Copy> copies);
+
+} // namespace twinsite::backup

@@ -1,0 +1,74 @@
+#include <twinsite/backup/blocks.hpp>
+#include <twinsite/base/text.hpp>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+#include <gnutls/crypto.h>
+
+#include <algorithm>
+#include <array>
+#include <stdexcept>
+
+namespace twinsite::backup {
+
+namespace {
+
+Result<std::string> ask(const Device& device, const char* verb, std::int64_t block,
+                        std::string argument) {
+    return device.session
+        ->ask({verb, device.path, std::to_string(device.offset + block * block_size),
+               std::move(argument)})
+        .map([](const deploy::Message& parts) { return join(parts, ""); });
+}
+
+std::int64_t size_of(std::int64_t block, std::int64_t disk_bytes) {
+    return std::min(block_size, disk_bytes - block * block_size);
+}
+
+} // namespace
+
+std::string digest_of(std::string_view bytes) {
+    std::array<unsigned char, 32> digest{};
+    if (gnutls_hash_fast(GNUTLS_DIG_SHA256, bytes.data(), bytes.size(), digest.data()) != 0) {
+        throw std::runtime_error("GnuTLS has no SHA-256");
+    }
+    return fmt::format("{:02x}", fmt::join(digest, ""));
+}
+
+Result<std::string> Image::checked(std::int64_t block, const std::string& expected) const {
+    std::string data = TRY(read(block));
+    if (std::ssize(data) != size_of(block, bytes) || digest_of(data) != expected) {
+        return fail(ErrorKind::protocol, fmt::format("block {} of {} is damaged", block, name));
+    }
+    return data;
+}
+
+Image image_of(const Device& device, std::string name, std::int64_t bytes) {
+    const auto by = [&](const char* verb) {
+        return [device, verb, bytes](std::int64_t block) {
+            return ask(device, verb, block, std::to_string(size_of(block, bytes)));
+        };
+    };
+    return {std::move(name), bytes, by("digest"), by("read")};
+}
+
+Result<std::int64_t> write_image(const Image& image, const Device& to) {
+    const Image there = image_of(to, image.name, image.bytes);
+    std::int64_t written = 0;
+    for (std::int64_t block = 0; block < image.blocks(); ++block) {
+        const std::string wanted = TRY(image.digest(block));
+        if (TRY(there.digest(block)) == wanted) {
+            continue;
+        }
+        std::string data = TRY(image.checked(block, wanted));
+        written += std::ssize(data);
+        if (TRY(ask(to, "write", block, std::move(data))) != wanted) {
+            return fail(ErrorKind::protocol,
+                        fmt::format("{}: {} does not keep what is written to block {}",
+                                    to.session->name(), to.path, block));
+        }
+    }
+    return written;
+}
+
+} // namespace twinsite::backup

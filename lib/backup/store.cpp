@@ -1,0 +1,243 @@
+#include <twinsite/backup/store.hpp>
+#include <twinsite/base/text.hpp>
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+namespace twinsite::backup {
+
+namespace {
+
+constexpr std::string_view heading = "twinsite-backup 1";
+constexpr std::string_view suffix = ".manifest";
+constexpr std::size_t digest_size = 64;
+constexpr std::int64_t largest_number = std::int64_t{1} << 60;
+
+bool is_hexadecimal(std::string_view text, std::size_t size = digest_size) {
+    return text.size() == size &&
+           text.find_first_not_of("0123456789abcdef") == std::string_view::npos;
+}
+
+std::string last_line_for(std::string_view text) {
+    return fmt::format("end {}\n", digest_of(text));
+}
+
+bool take_line(Manifest& manifest, std::string_view line) {
+    if (is_hexadecimal(line) && !manifest.disks.empty()) {
+        manifest.disks.back().digests.emplace_back(line);
+        return true;
+    }
+    const auto words = split(line);
+    if (words.size() != 3 || printable(line, line.size()) != line) {
+        return false;
+    }
+    const auto number = parse_integer(words[2], 0, largest_number);
+    if (words[0] == "made" && number) {
+        manifest.cluster = words[1];
+        manifest.time = std::min(*number, std::int64_t{1} << 37); // a calendar has its end
+    } else if (words[0] == "disk" && number) {
+        manifest.disks.push_back({words[1], *number});
+    } else if (words[0] == "file" && is_hexadecimal(words[2])) {
+        manifest.files[words[1]] = words[2];
+    } else {
+        return false;
+    }
+    return true;
+}
+
+std::set<std::string> digests_in(const Manifest& manifest) {
+    std::set<std::string> all;
+    for (const Manifest::Disk& disk : manifest.disks) {
+        all.insert(disk.digests.begin(), disk.digests.end());
+    }
+    for (const auto& [name, digest] : manifest.files) {
+        all.insert(digest);
+    }
+    return all;
+}
+
+Status lock(Session& session, const std::string& folder) {
+    return session.lock(folder + "/lock", Milliseconds(5000)).map_error([](const Error& error) {
+        return error.kind == ErrorKind::conflict
+                   ? error.in("another backup or restore is under way")
+                   : error;
+    });
+}
+
+} // namespace
+
+std::string to_text(const Manifest& manifest) {
+    std::string text = fmt::format("{}\nmade {} {}\n", heading, manifest.cluster, manifest.time);
+    for (const auto& [name, digest] : manifest.files) {
+        text += fmt::format("file {} {}\n", name, digest);
+    }
+    for (const Manifest::Disk& disk : manifest.disks) {
+        text += fmt::format("disk {} {}\n{}\n", disk.name, disk.bytes, join(disk.digests, "\n"));
+    }
+    return text + last_line_for(text);
+}
+
+Result<Manifest> parse_manifest(std::string_view text) {
+    const std::string_view body = text.substr(0, text.rfind("\nend ") + 1);
+    const auto all = lines(body);
+    Manifest manifest;
+    const bool whole = text.substr(body.size()) == last_line_for(body) && !all.empty() &&
+                       all.front() == heading &&
+                       std::all_of(all.begin() + 1, all.end(),
+                                   [&](auto line) { return take_line(manifest, line); }) &&
+                       !manifest.disks.empty() &&
+                       std::ranges::all_of(manifest.disks, [](const Manifest::Disk& disk) {
+                           return std::ssize(disk.digests) == Image{disk.name, disk.bytes}.blocks();
+                       });
+    if (!whole) {
+        return fail(ErrorKind::protocol, "damaged, or written by a newer twinsite");
+    }
+    return manifest;
+}
+
+std::string Store::manifest_path(std::int64_t number) const {
+    return fmt::format("{}/{:06}{}", folder_, number, suffix);
+}
+
+std::string Store::block_path(const std::string& digest) const {
+    return fmt::format("{}/blocks/{:.2}/{}", folder_, digest, digest);
+}
+
+Result<std::string> Store::get(const std::string& path) {
+    return session_.ask({"get", path}).map([](const auto& parts) { return join(parts, ""); });
+}
+
+Status Store::change(const deploy::Message& request) {
+    return session_.ask(request).map([](const auto&) {});
+}
+
+Status Store::open_for(const std::string& cluster) {
+    TRY(change({"folder", folder_}));
+    TRY(lock(session_, folder_));
+    const auto all = TRY(numbers());
+    // A damaged manifest is no reason to go without new backups.
+    const auto newest = all.empty() ? Manifest{cluster} : manifest(all.back());
+    if (newest && newest->cluster != cluster) {
+        return fail(ErrorKind::conflict,
+                    fmt::format("{} has backups of the cluster {}: take another folder", folder_,
+                                newest->cluster));
+    }
+    return change({"folder", folder_ + "/blocks"});
+}
+
+Status Store::open_to_read() {
+    Status locked = lock(session_, folder_);
+    return !locked && locked.error().kind == ErrorKind::conflict ? locked : Status();
+}
+
+Result<std::vector<std::int64_t>> Store::numbers() {
+    std::vector<std::int64_t> all;
+    const auto names = TRY(session_.ask({"list", folder_}));
+    for (const std::string& name : names) {
+        const auto number = parse_integer(name.substr(0, name.find('.')), 1, largest_number);
+        if (number && manifest_path(*number).ends_with("/" + name)) {
+            all.push_back(*number);
+        }
+    }
+    std::ranges::sort(all);
+    return all;
+}
+
+Result<Manifest> Store::manifest(std::int64_t number) {
+    const std::string text = TRY(get(manifest_path(number)));
+    return parse_manifest(text).map_error(
+        [&](const Error& error) { return error.in(manifest_path(number)); });
+}
+
+std::vector<Image> Store::images(const Manifest& manifest) {
+    std::vector<Image> all;
+    for (const Manifest::Disk& disk : manifest.disks) {
+        const auto digest = [digests = std::make_shared<std::vector<std::string>>(disk.digests)](
+                                std::int64_t block) {
+            return digests->at(static_cast<std::size_t>(block));
+        };
+        all.push_back(
+            {disk.name, disk.bytes, digest, [store = *this, digest](std::int64_t block) mutable {
+                 return store.get(store.block_path(digest(block)));
+             }});
+    }
+    return all;
+}
+
+Status Store::verify(const Manifest& manifest) {
+    for (const std::string& digest : digests_in(manifest)) {
+        const std::string bytes = TRY(get(block_path(digest)));
+        if (digest_of(bytes) != digest) {
+            return fail(ErrorKind::protocol, block_path(digest) + " is damaged");
+        }
+    }
+    return {};
+}
+
+/// With what a writer who was killed has left of one.
+Result<std::set<std::string>> Store::stored_blocks() {
+    std::set<std::string> all;
+    const auto folders = TRY(session_.ask({"list", folder_ + "/blocks"}));
+    for (const std::string& prefix : folders) {
+        if (!is_hexadecimal(prefix, 2)) {
+            continue;
+        }
+        const auto names =
+            TRY(session_.ask({"list", fmt::format("{}/blocks/{}", folder_, prefix)}));
+        for (const std::string& name : names) {
+            if (name.starts_with(prefix) && is_hexadecimal(name.substr(0, name.rfind(".new")))) {
+                all.insert(name);
+            }
+        }
+    }
+    return all;
+}
+
+Result<Store::Added> Store::add(const Contents& contents, bool full) {
+    const auto older = TRY(numbers());
+    auto stored = TRY(full ? std::set<std::string>() : stored_blocks());
+    Added added{.number = older.empty() ? 1 : older.back() + 1};
+    Manifest made{contents.cluster, contents.time};
+    for (const Image& image : contents.images) {
+        made.disks.push_back({image.name, image.bytes});
+        added.bytes += image.bytes;
+        for (std::int64_t block = 0; block < image.blocks(); ++block) {
+            const std::string digest = TRY(image.digest(block));
+            made.disks.back().digests.push_back(digest);
+            if (stored.insert(digest).second) {
+                std::string bytes = TRY(image.checked(block, digest));
+                added.new_bytes += std::ssize(bytes);
+                TRY(change({"put", block_path(digest), std::move(bytes)}));
+            }
+        }
+    }
+    for (const auto& [name, text] : contents.files) {
+        made.files[name] = digest_of(text);
+        TRY(change({"put", block_path(made.files[name]), text}));
+    }
+    TRY(change({"put", manifest_path(added.number), to_text(made)}));
+    return manifest(added.number).map([&](const Manifest&) { return added; });
+}
+
+Status Store::prune(std::size_t keep) {
+    const auto all = TRY(numbers());
+    const std::size_t going = keep == 0 ? 0 : all.size() - std::min(keep, all.size());
+    std::set<std::string> needed;
+    for (std::size_t i = going; i < all.size(); ++i) {
+        const Manifest kept = TRY(manifest(all[i]));
+        needed.merge(digests_in(kept));
+    }
+    for (std::size_t i = 0; i < going; ++i) {
+        TRY(change({"remove", manifest_path(all[i])}));
+    }
+    const auto stored = TRY(stored_blocks());
+    for (const std::string& digest : stored) {
+        if (!needed.contains(digest)) {
+            TRY(change({"remove", block_path(digest)}));
+        }
+    }
+    return {};
+}
+
+} // namespace twinsite::backup

@@ -1,0 +1,214 @@
+// A request is a verb and its arguments. An answer is "ok" and the result, or "error", the number
+// of its kind and its message.
+#include <twinsite/base/file.hpp>
+#include <twinsite/base/text.hpp>
+#include <twinsite/deploy/session.hpp>
+
+#include <fmt/format.h>
+#include <unistd.h>
+
+#include <csignal>
+
+namespace twinsite::deploy {
+
+namespace {
+
+constexpr Milliseconds for_the_way{15000};
+constexpr Milliseconds longest_wait = std::chrono::hours(24 * 7);
+
+std::string text_of(Milliseconds time) {
+    return std::to_string(time.count());
+}
+
+Milliseconds time_in(const std::string& text) {
+    return Milliseconds(parse_integer(text, 0, longest_wait.count()).value_or(0));
+}
+
+class Server {
+public:
+    Server(std::string_view version, const Handler& others)
+        : version_(version)
+        , others_(others) {}
+
+    void run() {
+        while (const auto request = process::receive_message(STDIN_FILENO, after(idle_))) {
+            auto answer = answer_to(*request);
+            if (answer) {
+                answer->insert(answer->begin(), "ok");
+            } else {
+                const Error error = answer.error();
+                answer =
+                    Message{"error", std::to_string(static_cast<int>(error.kind)), error.message};
+            }
+            if (!process::send_message(STDOUT_FILENO, *answer, after(idle_))) {
+                break;
+            }
+        }
+        static_cast<void>(undo()); // nobody listens any more
+    }
+
+private:
+    [[nodiscard]] Deadline after(Milliseconds time) const { return Deadline::after(clock_, time); }
+
+    Result<Message> answer_to(const Message& request) {
+        const std::string& verb = request.front();
+        if (verb == "version") {
+            return Message{version_};
+        }
+        if (verb == "run" && request.size() > 3) {
+            return execute({request.begin() + 3, request.end()}, request[2],
+                           after(time_in(request[1])));
+        }
+        if (verb == "lock" && request.size() == 3) {
+            TRY(lock(request[1], after(time_in(request[2]))));
+        } else if (verb == "defer" && request.size() > 1) {
+            idle_ = time_in(request[1]);
+            if (request.size() > 2) {
+                deferred_.emplace(deferred_.begin(), request.begin() + 2, request.end());
+            }
+        } else if (verb == "undo") {
+            TRY(undo());
+        } else if (verb == "commit") {
+            forget();
+        } else {
+            return others_(request);
+        }
+        return Message();
+    }
+
+    Result<Message> execute(const Session::Words& argv, const std::string& input,
+                            const Deadline& deadline) {
+        auto output = TRY(runner_.run({argv, input, {{"LC_ALL", "C"}}}, deadline));
+        if (!output.ok()) {
+            return fail(ErrorKind::internal,
+                        fmt::format("{} failed: {}", argv.front(), join(split(output.err), " ")));
+        }
+        return Message{std::move(output.out)};
+    }
+
+    Status lock(const std::string& file, const Deadline& deadline) {
+        Result<FileDescriptor> taken;
+        poll_until(clock_, deadline, Milliseconds(100), [&] {
+            taken = try_lock_file(file);
+            return taken || taken.error().kind != ErrorKind::conflict;
+        });
+        locks_.push_back(TRY(std::move(taken)));
+        return {};
+    }
+
+    Status undo() {
+        Status first;
+        for (const Session::Words& argv : deferred_) {
+            // One that hangs leaves the others their share.
+            const auto done =
+                execute(argv, {}, after(Milliseconds(undo_timeout) / std::ssize(deferred_)));
+            if (first && !done) {
+                first = fail(done.error());
+            }
+        }
+        forget();
+        return first;
+    }
+
+    void forget() {
+        deferred_.clear();
+        idle_ = longest_wait;
+    }
+
+    std::string version_;
+    const Handler& others_;
+    SystemClock clock_;
+    process::SystemCommandRunner runner_;
+    Milliseconds idle_ = longest_wait;
+    std::vector<Session::Words> deferred_;
+    std::vector<FileDescriptor> locks_;
+};
+
+} // namespace
+
+void serve(std::string_view version, const Handler& other_requests) {
+    ::setsid();
+    for (const int number : {SIGHUP, SIGINT, SIGPIPE, SIGTERM}) {
+        static_cast<void>(std::signal(number, SIG_IGN));
+    }
+    Server(version, other_requests).run();
+}
+
+std::vector<std::string> over_ssh(const std::string& host, const std::string& verb,
+                                  const std::vector<std::string>& options) {
+    std::vector<std::string> argv{
+        "ssh", "-o", "BatchMode=yes", "-o", "ConnectTimeout=10", "-o", "ServerAliveInterval=5"};
+    argv.insert(argv.end(), options.begin(), options.end());
+    // The far shell sees two words that never change; everything else goes through stdin.
+    argv.insert(argv.end(), {"--", host, "twinsite", verb});
+    return argv;
+}
+
+Session::Session(std::string name, std::unique_ptr<process::Dialogue> dialogue)
+    : name_(std::move(name))
+    , dialogue_(std::move(dialogue)) {}
+
+Session::~Session() {
+    if (dialogue_) {
+        static_cast<void>(undo());
+    }
+}
+
+Result<Session> Session::open(std::string name, const Words& argv, std::string_view version) {
+    auto dialogue = TRY(process::Dialogue::open({argv, {}, {}}));
+    Session session(std::move(name), std::move(dialogue));
+    const Message theirs = TRY(session.ask({"version"}));
+    if (theirs != Message{std::string(version)}) {
+        return fail(ErrorKind::conflict,
+                    fmt::format("{} has twinsite {}, this host has {}: install the same on both",
+                                session.name(), printable(join(theirs, " ")), version));
+    }
+    return session;
+}
+
+Result<Message> Session::ask(const Message& request, Milliseconds timeout) {
+    auto answer = dialogue_->ask(request, Deadline::after(SystemClock(), timeout + for_the_way));
+    if (!answer) {
+        return fail(answer.error().in(name_));
+    }
+    if (answer->front() != "ok") {
+        answer->resize(3);
+        constexpr auto last = static_cast<std::int64_t>(ErrorKind::internal);
+        return fail(static_cast<ErrorKind>(parse_integer(answer->at(1), 0, last).value_or(last)),
+                    fmt::format("{}: {}", name_, printable(answer->at(2), 400)));
+    }
+    answer->erase(answer->begin());
+    return answer;
+}
+
+Status Session::tell(const Message& request, Milliseconds timeout) {
+    return ask(request, timeout).map([](const Message&) {});
+}
+
+Result<std::string> Session::run(Words argv, const std::string& input, Milliseconds timeout) {
+    argv.insert(argv.begin(), {"run", text_of(timeout), input});
+    return ask(argv, timeout).map([](const Message& answer) { return join(answer, ""); });
+}
+
+Status Session::execute(Words argv, const std::string& input, Milliseconds timeout) {
+    return run(std::move(argv), input, timeout).map([](const std::string&) {});
+}
+
+Status Session::lock(const std::string& file, Milliseconds wait) {
+    return tell({"lock", file, text_of(wait)}, wait);
+}
+
+Status Session::defer(Words argv, Milliseconds idle) {
+    argv.insert(argv.begin(), {"defer", text_of(idle)});
+    return tell(argv);
+}
+
+Status Session::undo() {
+    return tell({"undo"}, undo_timeout);
+}
+
+Status Session::commit() {
+    return tell({"commit"});
+}
+
+} // namespace twinsite::deploy

@@ -1,0 +1,162 @@
+#include <twinsite/base/text.hpp>
+#include <twinsite/base/vm_attributes.hpp>
+#include <twinsite/site/disk_move.hpp>
+#include <twinsite/site/domain_like.hpp>
+#include <twinsite/site/vm_mark.hpp>
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <limits>
+
+namespace twinsite::site {
+
+namespace {
+
+using Phase = DiskMove::Phase;
+constexpr std::array<std::string_view, 4> phases{"copying", "switching", "switched", "moved"};
+
+} // namespace
+
+Result<DomainDisk> choose_disk(const Topology& topology, const Xml& domain,
+                               std::string_view which) {
+    std::vector<DomainDisk> named;
+    std::vector<std::string> all;
+    for (const DomainDisk& disk : domain_disks(topology, domain)) {
+        all.push_back(fmt::format("{} on {}", disk.device, disk.place));
+        if (which.empty() || which == disk.device || which == disk.place) {
+            named.push_back(disk);
+        }
+    }
+    if (named.size() != 1) {
+        return fail(ErrorKind::invalid_config,
+                    fmt::format("name one of its disks, as VM:DEVICE: it has {}",
+                                all.empty() ? "none" : join(all, ", ")));
+    }
+    Xml copy = domain;
+    const Xml& disk = *disk_called(copy, named.front().device);
+    const Xml* source = disk.child("source");
+    // Others would go on with the old disk; the copy would be in the clear.
+    for (const char* obstacle : {"shareable", "transient", "encryption"}) {
+        if (disk.child(obstacle) != nullptr ||
+            (source != nullptr && source->child(obstacle) != nullptr)) {
+            return fail(ErrorKind::conflict, fmt::format("{} has <{}>, and cannot be moved",
+                                                         named.front().device, obstacle));
+        }
+    }
+    return named.front();
+}
+
+Status check_unused(const Topology& topology, const Lun& lun, const Volume& volume) {
+    for (const Vm& vm : topology.vms) {
+        if (vm.uses(lun, volume)) {
+            return fail(ErrorKind::conflict,
+                        fmt::format("{} lives on {}, which would be overwritten: make an empty "
+                                    "volume with \"twinsite volume add\"",
+                                    vm.name, volume_name(lun, volume)));
+        }
+    }
+    return {};
+}
+
+Result<DiskMove> plan_disk_move(const Topology& topology, const Vm& vm, const Xml& domain,
+                                const std::string& device, const Lun& lun, const Volume& volume) {
+    TRY(check_unused(topology, lun, volume));
+    DiskMove move{.vm = vm.name,
+                  .host = {},
+                  .device = device,
+                  .to = volume_name(lun, volume),
+                  .source = source_name(lun, volume),
+                  .home = lun.home};
+    const auto disks = domain_disks(topology, domain);
+    // A disk that is not recognized may be on any of them.
+    const auto is_needed = [&](const Volume& part) {
+        return std::ranges::any_of(disks, [&](const DomainDisk& disk) {
+            return disk.device != device && (disk.volume == &part || disk.volume == nullptr);
+        });
+    };
+    for (const Lun& each : topology.luns) {
+        for (const Volume& part : each.volumes) {
+            if (vm.uses(each, part) && is_needed(part)) {
+                move.luns.push_back(volume_name(each, part));
+                move.home = each.home == lun.home ? move.home : vm.home;
+            }
+        }
+    }
+    move.luns.push_back(move.to);
+    return move;
+}
+
+Values to_mark(const DiskMove& move) {
+    Values mark{{finish_with, fmt::format("twinsite move disk {}:{} --to {} --yes", move.vm,
+                                          move.device, move.to)},
+                {"move_phase", std::string(phases.at(static_cast<std::size_t>(move.phase)))},
+                {"move_host", move.host},
+                {"move_device", move.device},
+                {"move_to", move.to},
+                {"move_source", move.source},
+                {"move_slice", std::to_string(move.slice)},
+                {"move_luns", join(move.luns, " ")},
+                {"move_home", move.home}};
+    if (move.phase == Phase::copying) {
+        mark[vm_attribute::block_copy] = move.device;
+    } else if (move.phase == Phase::moved) {
+        mark[vm_attribute::required_disk] = move.source;
+    } else {
+        mark["maintenance"] = "true";
+        mark[vm_attribute::start_refused] =
+            fmt::format("disk {} is being switched to {}", move.device, move.to);
+    }
+    return mark;
+}
+
+std::optional<DiskMove> disk_move_in(const std::string& vm, Values mark) {
+    const auto* const phase = std::ranges::find(phases, mark["move_phase"]);
+    const auto slice =
+        parse_integer(mark["move_slice"], 0, std::numeric_limits<std::int64_t>::max());
+    if (phase == phases.end() || !slice) {
+        return std::nullopt;
+    }
+    return DiskMove{.phase = static_cast<Phase>(phase - phases.begin()),
+                    .vm = vm,
+                    .host = mark["move_host"],
+                    .device = mark["move_device"],
+                    .to = mark["move_to"],
+                    .source = mark["move_source"],
+                    .slice = *slice,
+                    .luns = split(mark["move_luns"]),
+                    .home = mark["move_home"]};
+}
+
+Xml* disk_called(Xml& domain, std::string_view device) {
+    for (Xml& disk : domain.ensure("devices").children) {
+        const Xml* target = disk.child("target");
+        if (disk.name == "disk" && target != nullptr && target->get("dev") == device) {
+            return &disk;
+        }
+    }
+    return nullptr;
+}
+
+Xml moved_disk(Xml disk, const DiskMove& move, const Lun& lun, const Volume& volume) {
+    disk.ensure("driver").set("type", "raw");
+    set_source(disk, lun, volume);
+    if (move.slice > 0) {
+        disk.ensure("source").ensure("slices").add(
+            {"slice",
+             {{"type", "storage"}, {"offset", "0"}, {"size", std::to_string(move.slice)}},
+             {}});
+    }
+    return disk;
+}
+
+Ending ending_of(Phase phase, Guest guest) {
+    const bool committed = phase == Phase::switched || phase == Phase::moved;
+    if (guest == Guest::on_old_disk) {
+        return committed ? Ending::contradiction : Ending::give_up;
+    }
+    return committed || guest == Guest::on_new_disk ? Ending::complete : Ending::give_up;
+}
+
+} // namespace twinsite::site

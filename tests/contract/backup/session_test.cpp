@@ -1,0 +1,63 @@
+#include "tests/support/scratch_directory.hpp"
+#include "tests/support/twinsite_run.hpp"
+
+#include <twinsite/base/file.hpp>
+#include <twinsite/deploy/session.hpp>
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+namespace twinsite::deploy {
+namespace {
+
+using ::testing::HasSubstr;
+
+class Sessions : public ::testing::Test {
+protected:
+    static Result<Session> open(const char* version = TWINSITE_VERSION) {
+        return Session::open("here", {testing::twinsite_program(), "session"}, version);
+    }
+    [[nodiscard]] Session::Words note(const std::string& word) const {
+        return {"sh", "-c", "printf " + word + " >>" + file};
+    }
+
+    testing::ScratchDirectory scratch;
+    std::string file = scratch.write("notes", "", 0600);
+    Milliseconds minute{60000};
+};
+
+TEST_F(Sessions, undo_everything_that_was_not_committed_last_first) {
+    Session session = open().value();
+    ASSERT_TRUE(session.defer(note("x"), minute) && session.commit());
+    ASSERT_TRUE(session.defer(note("a"), minute) && session.defer({"false"}, minute) &&
+                session.defer(note("b"), minute));
+    EXPECT_FALSE(session.undo());
+    EXPECT_TRUE(session.undo());
+    EXPECT_EQ(read_file(file), "ba");
+}
+
+TEST_F(Sessions, clean_up_after_a_silent_command_before_they_release_its_lock) {
+    Session silent = open().value();
+    Session next = open().value();
+    ASSERT_TRUE(silent.lock(file, {}));
+    EXPECT_FALSE(next.lock(file, {}));
+    ASSERT_TRUE(silent.defer(note("undone"), Milliseconds(200)));
+    ASSERT_TRUE(next.lock(file, minute));
+    EXPECT_EQ(read_file(file), "undone");
+    EXPECT_FALSE(silent.undo()) << "it has to learn that it came too late";
+}
+
+TEST_F(Sessions, say_what_is_wrong_with_the_far_end) {
+    EXPECT_THAT(open("99").error().message, HasSubstr("install the same"));
+    for (const auto& [program, words] :
+         {std::pair("echo Permission denied >&2", "Permission denied"),
+          std::pair("echo Welcome to our server; exec cat", "login script"),
+          std::pair("printf 00000000019999999999; exec cat", "no answer of twinsite's"),
+          std::pair("printf 00000000010000000009ok", "has ended")}) {
+        EXPECT_THAT(Session::open("far", {"sh", "-c", program}, "1").error().message,
+                    HasSubstr(words));
+    }
+}
+
+} // namespace
+} // namespace twinsite::deploy

@@ -1,0 +1,110 @@
+// Through the built program, with files for disks.
+#include "tests/support/scratch_directory.hpp"
+#include "tests/support/twinsite_run.hpp"
+
+#include <twinsite/backup/store.hpp>
+#include <twinsite/base/file.hpp>
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <random>
+
+namespace twinsite::backup {
+namespace {
+
+namespace fs = std::filesystem;
+
+class BackupStore : public ::testing::Test {
+protected:
+    void SetUp() override { ASSERT_TRUE(store.open_for("metro")); }
+
+    Contents contents() {
+        return {"metro",
+                5,
+                {image_of({&session, scratch.write("disk", disk)}, "vda", std::ssize(disk))}};
+    }
+    /// Into the middle of a file, whose ends have to stay. The digest of it, or the error.
+    std::string restored(std::int64_t number) {
+        const auto file = scratch.write("new", std::string(disk.size() + 2, '#'));
+        const auto done =
+            write_image(store.images(store.manifest(number).value()).at(0), {&session, file, 1});
+        const std::string all = read_file(file, 2 * disk.size()).value();
+        EXPECT_TRUE(all.starts_with('#') && all.ends_with('#'));
+        return done ? digest_of(all.substr(1, disk.size())) : done.error().message;
+    }
+    [[nodiscard]] std::vector<fs::path> blocks() const {
+        std::vector<fs::path> all;
+        for (const auto& entry : fs::recursive_directory_iterator(folder / "blocks")) {
+            if (entry.is_regular_file()) {
+                all.push_back(entry);
+            }
+        }
+        return all;
+    }
+
+    testing::ScratchDirectory scratch;
+    fs::path folder = scratch.path() / "vm-web";
+    Session session =
+        Session::open("here", {testing::twinsite_program(), "session"}, TWINSITE_VERSION).value();
+    Store store{session, folder};
+    std::string disk = std::string(2 * block_size + 512, '\0');
+};
+
+TEST_F(BackupStore, what_is_kept_restores_after_any_changes_and_with_any_clock) {
+    std::mt19937 random(27); // NOLINT(cert-msc32-c,cert-msc51-cpp): the same on every run
+    std::map<std::int64_t, std::string> digests;
+    for (std::int64_t number = 1; number <= 6; ++number) {
+        disk[random() % disk.size()] = 'x';
+        digests[number] = digest_of(disk);
+        Contents now = contents();
+        now.time = 100 - number;
+        const auto added = store.add(now, false).value();
+        EXPECT_TRUE(number == 1 || added.new_bytes == block_size);
+        ASSERT_TRUE(store.prune(2));
+        const auto kept = store.numbers().value();
+        EXPECT_EQ(kept.back(), number);
+        EXPECT_EQ(restored(kept.front()), digests[std::max<std::int64_t>(number - 1, 1)]);
+    }
+    EXPECT_EQ(blocks().size(), 4U);
+    ASSERT_TRUE(store.add(contents(), true));
+    EXPECT_EQ(store.manifest(6)->disks, store.manifest(7)->disks) << "incremental equals full";
+}
+
+TEST_F(BackupStore, a_damaged_block_is_found_and_a_full_backup_mends_it) {
+    ASSERT_TRUE(store.add(contents(), false));
+    for (const fs::path& block : blocks()) {
+        ASSERT_TRUE(replace_file(block, std::string(fs::file_size(block), 'x')));
+        EXPECT_FALSE(store.verify(*store.manifest(1)));
+        EXPECT_THAT(restored(1), ::testing::HasSubstr("damaged"));
+        ASSERT_TRUE(store.add(contents(), true));
+        EXPECT_TRUE(store.verify(*store.manifest(1)));
+    }
+}
+
+TEST_F(BackupStore, no_changed_or_shortened_manifest_is_believed) {
+    ASSERT_TRUE(store.add(contents(), false) && store.add(contents(), false));
+    const std::string text = read_file(folder / "000002.manifest").value();
+    for (std::size_t at = 0; at < text.size(); ++at) {
+        std::string changed = text;
+        changed[at] ^= 1;
+        EXPECT_FALSE(parse_manifest(changed) || parse_manifest(text.substr(0, at))) << at;
+    }
+    EXPECT_FALSE(parse_manifest(to_text({"metro", 1, {{"vda", 512, {"../../../etc/shadow"}}}})));
+    fs::resize_file(folder / "000002.manifest", 30);
+    EXPECT_FALSE(store.prune(1));
+    EXPECT_EQ(restored(1), digest_of(disk)) << "the last good one stays";
+}
+
+TEST_F(BackupStore, a_disk_that_ends_early_is_no_backup_and_files_of_others_stay) {
+    Contents larger = contents();
+    fs::resize_file(scratch.path() / "disk", block_size + 1);
+    EXPECT_FALSE(store.add(larger, false));
+    EXPECT_TRUE(store.numbers()->empty());
+    const fs::path theirs = blocks().at(0).string() + ".par2";
+    ASSERT_TRUE(replace_file(theirs, "") && store.prune(1));
+    EXPECT_THAT(blocks(), ::testing::ElementsAre(theirs));
+}
+
+} // namespace
+} // namespace twinsite::backup

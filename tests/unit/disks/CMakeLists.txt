@@ -1,0 +1,2 @@
+twinsite_test(disks LABEL unit SOURCES disk_move_test.cpp snapshot_test.cpp
+              LINK twinsite_backup twinsite_test_topologies)
