@@ -3,6 +3,7 @@
 #include "cli/command_lock.hpp"
 #include "cli/disks/arguments.hpp"
 #include "cli/fleet.hpp"
+#include "cli/load_history.hpp"
 #include "cli/rehearse_arguments.hpp"
 
 #include <twinsite/base/table.hpp>
@@ -140,12 +141,29 @@ void describe_maintain(CLI::App& app, Arguments& all) {
         ->capture_default_str()
         ->check(CLI::Range(1U, 1U << 20));
     maintain->add_flag("--yes", how.yes, only_shown);
+    maintain->add_flag("--dry-run")
+        ->description("Only show the steps, and how long they take")
+        ->excludes("--yes");
     maintain->callback([&all] {
         if (all.maintain.command.empty() && !all.maintain.reboot) {
             throw CLI::ValidationError("maintain", "say what to do: --each COMMAND, --reboot or "
                                                    "both");
         }
         all.action = [&all] { return run_maintain(all.options, all.maintain); };
+    });
+}
+
+void describe_balance(CLI::App& app, Arguments& all) {
+    auto* balance = app.add_subcommand("balance", "Moves that would spread the load more evenly");
+    auto* apply = balance->add_flag("--apply", all.balance.apply, "Make them, by live migration");
+    balance->add_option("--min-hours", all.balance.min_hours, "Recommend nothing on less history")
+        ->capture_default_str()
+        ->check(CLI::Range(0U, 160U));
+    balance->add_flag("--sample", all.balance.sample, "Only record this node's load")
+        ->excludes(apply);
+    runs(balance, all, run_balance, all.balance);
+    app.add_subcommand("load-history")->group("")->callback([&all] {
+        all.action = run_load_history;
     });
 }
 
@@ -282,8 +300,13 @@ void describe_cluster_commands(CLI::App& app, Arguments& all) {
     inventory->add_flag("--csv", all.inventory_csv, "For a spreadsheet");
     inventory->add_flag("--json", all.inventory_json, "The same as --output json")
         ->excludes("--csv");
-    inventory->callback(
-        [&all] { all.action = [&all] { return run_inventory(all.options, all.inventory_csv); }; });
+    inventory->add_flag("--rates", all.inventory_rates,
+                        "With the last week's use of CPUs, disks and network");
+    inventory->callback([&all] {
+        all.action = [&all] {
+            return run_inventory(all.options, all.inventory_csv, all.inventory_rates);
+        };
+    });
 
     auto* move = app.add_subcommand(
         "move", "Change the home of a VM or a LUN, or move a disk to another LUN");
@@ -310,6 +333,10 @@ void describe_drain(CLI::App& app, Arguments& all, const char* name, const char*
         ->required()
         ->check(CLI::IsMember({"node", "site"}));
     command->add_option("NAME", all.drain.name, "Its name")->required();
+    if (away) {
+        command->add_flag("--keep-mirrors", all.drain.keep_mirrors,
+                          "Its copies stay up to date, and serve when the others fail");
+    }
     add_consent(command, all.drain.consent);
     command->callback([&all, away] {
         all.drain.away = away;
@@ -417,6 +444,7 @@ void describe(CLI::App& app, Arguments& arguments) {
     describe_cluster_commands(app, arguments);
     describe_drain(app, arguments, "drain", "Evacuate a node or a site by live migration", true);
     describe_drain(app, arguments, "undrain", "Let a drained node or site work again", false);
+    describe_balance(app, arguments);
     describe_snapshots(app, arguments);
     describe_backups(app, arguments);
     describe_far_ends(app, arguments);

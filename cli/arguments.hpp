@@ -44,6 +44,8 @@ struct Arguments {
     ResolveOptions resolve;
     GoLiveOptions go_live;
     ExplainOptions explain;
+    BalanceOptions balance;
+    bool inventory_rates = false;
     bool inventory_csv = false;
     bool inventory_json = false;
     std::string names_kind;
@@ -54,6 +56,14 @@ struct Arguments {
     /// subcommand does not have.
     void settle();
 };
+
+/// COMMAND calls RUN with HOW, a member of ALL.
+template <typename How>
+CLI::App* runs(CLI::App* command, Arguments& all, Exit (*run)(const Options&, const How&),
+               const How& how) {
+    return command->callback(
+        [&all, run, &how] { all.action = [&all, run, &how] { return run(all.options, how); }; });
+}
 
 void describe(CLI::App& app, Arguments& arguments);
 

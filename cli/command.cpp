@@ -81,4 +81,18 @@ LoadedTopology load(const Options& options) {
     return {std::move(loaded->topology), Exit::fine};
 }
 
+Exit with_topology(const Options& options,
+                   const std::function<Status(const site::Topology&)>& work) {
+    const auto loaded = load(options);
+    if (!loaded.topology) {
+        return loaded.exit;
+    }
+    const Status done = work(*loaded.topology);
+    if (done) {
+        return Exit::fine;
+    }
+    return report(options, done.error(),
+                  done.error().kind == ErrorKind::invalid_config ? Exit::usage : Exit::findings);
+}
+
 } // namespace twinsite::cli

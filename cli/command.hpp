@@ -1,10 +1,11 @@
 // What every subcommand gets, and what it gives back.
 #pragma once
 
-#include <twinsite/base/error.hpp>
+#include <twinsite/base/result.hpp>
 #include <twinsite/site/finding.hpp>
 #include <twinsite/site/topology.hpp>
 
+#include <functional>
 #include <optional>
 #include <string>
 #include <vector>
@@ -28,6 +29,10 @@ struct LoadedTopology {
     Exit exit = Exit::fine;
 };
 LoadedTopology load(const Options& options);
+
+/// Loads the topology for WORK, and reports WORK's error.
+Exit with_topology(const Options& options,
+                   const std::function<Status(const site::Topology&)>& work);
 
 /// "twinsite: SENTENCE" on stderr, as JSON on stdout when that was asked for.
 Exit report(const Options& options, const Error& error, Exit exit);

@@ -115,8 +115,15 @@ struct RemoveNodesOptions {
 };
 Exit run_node_remove(const Options& options, const RemoveNodesOptions& remove);
 
-/// All VMs with what they have; CSV: for a spreadsheet.
-Exit run_inventory(const Options& options, bool csv);
+/// All VMs with what they have; CSV: for a spreadsheet; RATES: and what they used, from all nodes.
+Exit run_inventory(const Options& options, bool csv, bool rates);
+
+struct BalanceOptions {
+    bool sample = false; ///< only record this node's load
+    bool apply = false;
+    unsigned min_hours = 24; ///< of history, before anything is recommended
+};
+Exit run_balance(const Options& options, const BalanceOptions& how);
 
 struct ImportOptions {
     std::string cib; ///< a file; "": the live cluster
@@ -140,6 +147,7 @@ struct DrainOptions {
     std::string kind; ///< node or site
     std::string name;
     bool away = true; ///< false: back again
+    bool keep_mirrors = false;
     Consent consent;
 };
 Exit run_drain(const Options& options, const DrainOptions& drain);

@@ -41,12 +41,14 @@ Exit run_drain(const Options& options, const DrainOptions& drain) {
             return report(options, {ErrorKind::conflict, std::move(why)}, Exit::findings);
         }
     }
-    auto change = site::with_standby(live->cib, *nodes, drain.away);
+    auto change = drain.keep_mirrors ? site::with_mirrors_only(live->cib, *loaded.topology, *nodes)
+                                     : site::with_standby(live->cib, *nodes, drain.away);
     if (!change) {
         return report(options, change.error(), exit_for_error(change.error()));
     }
-    const auto alone =
-        drain.away ? site::single_copies(*loaded.topology, *nodes) : std::vector<std::string>{};
+    const auto alone = drain.away && !drain.keep_mirrors
+                           ? site::single_copies(*loaded.topology, *nodes)
+                           : std::vector<std::string>{};
     if (!options.json) {
         print_left(change->left, drain.away);
         for (const std::string& sentence : alone) {

@@ -1,6 +1,7 @@
 #include "cli/commands.hpp"
 #include "cli/json.hpp"
 #include "cli/live.hpp"
+#include "cli/load_history.hpp"
 
 #include <twinsite/base/file.hpp>
 #include <twinsite/site/vm_list.hpp>
@@ -44,21 +45,27 @@ Json to_json(const site::ListedVm& vm) {
             networks.push_back({{"name", network.name}, {"mac", network.mac}});
         }
     }
-    return {{"name", vm.name},
-            {"home", vm.home},
-            {"site", vm.site},
-            {"node", vm.node},
-            {"state", vm.state},
-            {"memory_mib", known(vm.memory_mib)},
-            {"cpus", known(vm.cpus)},
-            {"on_node_since", known(vm.since.value_or(0))},
-            {"networks", std::move(networks)},
-            {"disks", std::move(disks)}};
+    Json json{{"name", vm.name},
+              {"home", vm.home},
+              {"site", vm.site},
+              {"node", vm.node},
+              {"state", vm.state},
+              {"memory_mib", known(vm.memory_mib)},
+              {"cpus", known(vm.cpus)},
+              {"on_node_since", known(vm.since.value_or(0))},
+              {"networks", std::move(networks)},
+              {"disks", std::move(disks)}};
+    if (vm.load) {
+        json["cpus_used"] = vm.load->cpus.mean();
+        json["disk_mib_s"] = vm.load->disk_mib.mean();
+        json["network_mib_s"] = vm.load->network_mib.mean();
+    }
+    return json;
 }
 
 } // namespace
 
-Exit run_inventory(const Options& options, bool csv) {
+Exit run_inventory(const Options& options, bool csv, bool rates) {
     const auto loaded = load(options);
     if (!loaded.topology) {
         return loaded.exit;
@@ -68,8 +75,17 @@ Exit run_inventory(const Options& options, bool csv) {
         return report(options, live.error(), Exit::cluster);
     }
     const site::Topology& topology = *loaded.topology;
-    const auto vms = site::list_vms(topology, site::map_sites(topology, live->state), live->cib,
-                                    domains_here(topology));
+    auto vms = site::list_vms(topology, site::map_sites(topology, live->state), live->cib,
+                              domains_here(topology));
+    const auto used = rates ? collect_load(topology) : site::Load();
+    if (!used) {
+        return report(options, used.error(), Exit::cluster);
+    }
+    for (site::ListedVm& vm : vms) {
+        if (used->vms.contains(vm.name)) {
+            vm.load = used->vms.at(vm.name);
+        }
+    }
     if (options.json) {
         Json all = Json::array();
         for (const site::ListedVm& vm : vms) {

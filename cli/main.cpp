@@ -38,7 +38,8 @@ bool changes_files(const CLI::App& app) {
 
 Exit carry_out(const CLI::App& app, const Arguments& arguments) {
     const Options& options = arguments.options;
-    const auto lock = changes_files(app) ? lock_cluster(options) : Result<FileDescriptor>();
+    const auto lock = changes_files(app) || arguments.balance.apply ? lock_cluster(options)
+                                                                    : Result<FileDescriptor>();
     if (!lock) {
         return report(options, lock.error(), Exit::findings);
     }

@@ -5,6 +5,7 @@
 
 #include <twinsite/base/text.hpp>
 #include <twinsite/site/drain.hpp>
+#include <twinsite/site/what_if.hpp>
 
 #include <fmt/format.h>
 
@@ -60,21 +61,50 @@ Result<std::vector<std::string>> order(const site::Topology& topology,
     return names;
 }
 
+/// The VMs that the loss of a node would move are those that a drain moves, there and back.
+std::string estimate(const site::Topology& topology, const std::vector<std::string>& nodes,
+                     const MaintainOptions& maintain) {
+    constexpr std::int64_t usual_speed_mib = 100;
+    constexpr std::int64_t reboot_minutes = 5;
+    std::int64_t migrations = 0;
+    std::int64_t mib = 0;
+    for (const std::string& node : nodes) {
+        for (const site::VmOutcome& vm : site::what_if(topology, {.nodes = {node}}).vms) {
+            if (vm.from != vm.to) {
+                migrations += 2;
+                mib += 2 * std::ranges::find(topology.vms, vm.vm, &site::Vm::name)->memory_mib;
+            }
+        }
+    }
+    const auto speed =
+        topology.migration.speed_mib > 0 ? topology.migration.speed_mib : usual_speed_mib;
+    const auto minutes =
+        mib / speed / 60 + std::ssize(nodes) * (1 + (maintain.reboot ? reboot_minutes : 0));
+    return fmt::format("Estimate: {} min{}; {} live migrations, {} MiB at {} MiB/s{}.", minutes,
+                       maintain.command.empty() ? "" : " besides the command", migrations, mib,
+                       speed,
+                       maintain.reboot ? fmt::format(", {} min a reboot", reboot_minutes) : "");
+}
+
 void show_plan(const Progress& progress, const site::Topology& topology,
                const std::vector<std::string>& nodes, const MaintainOptions& maintain) {
     for (const std::string& node : nodes) {
-        progress.would(node, fmt::format("twinsite drain node {} --yes", node));
+        progress.would(node, fmt::format("twinsite drain node {} --keep-mirrors --yes", node));
         if (!maintain.command.empty()) {
             progress.would(node, maintain.command);
         }
         if (maintain.reboot) {
+            if (topology.node(node)->storage) {
+                progress.would(node, fmt::format("twinsite drain node {} --yes", node));
+            }
+            for (const std::string& sentence : site::single_copies(topology, {node})) {
+                progress.end(sentence + ".");
+            }
             progress.would(node, "systemctl reboot");
         }
         progress.would(node, fmt::format("twinsite undrain node {} --yes", node));
-        for (const std::string& sentence : site::single_copies(topology, {node})) {
-            progress.end(sentence + ".");
-        }
     }
+    progress.end(estimate(topology, nodes, maintain));
     progress.end("This is what would be done, one node after the other. Add --yes to do it.");
 }
 

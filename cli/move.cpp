@@ -30,7 +30,11 @@ Result<Edit> edit_of(const std::string& file, const site::HomeChange& change) {
     Edit edit{text, text};
     const auto set_home = [&](std::string_view kind, const std::string& name) -> Status {
         const std::array<std::string_view, 3> path{kind, name, "home"};
-        edit.after = TRY(config::set_string(edit.after, path, change.to));
+        const std::string moved = TRY(config::set_string(edit.after, path, change.to));
+        if (moved != edit.after) {
+            const std::array<std::string_view, 3> host{kind, name, "host"}; // one of the old site
+            edit.after = config::remove_member(moved, host).value_or(moved);
+        }
         return {};
     };
     for (const std::string& lun : change.luns) {

@@ -5,6 +5,7 @@
 
 #include <twinsite/base/deadline.hpp>
 #include <twinsite/base/text.hpp>
+#include <twinsite/site/ids.hpp>
 #include <twinsite/site/site_map.hpp>
 
 #include <fmt/format.h>
@@ -33,8 +34,9 @@ std::string boot_id(Machines& machines, const std::string& node) {
 
 /// Nothing brings that one back but a hand.
 std::string node_in_standby(const site::ClusterState& state) {
-    const auto found =
-        std::ranges::find_if(state.nodes, [](const auto& node) { return node.standby; });
+    const auto found = std::ranges::find_if(state.nodes, [](const auto& node) {
+        return node.standby || node.attributes.contains(site::drained_attribute);
+    });
     return found == state.nodes.end() ? "" : found->name;
 }
 
@@ -62,9 +64,10 @@ Status Rolling::await_whole() {
         return missing.empty();
     });
     if (!kept_away.empty()) {
-        return fail(ErrorKind::conflict,
-                    fmt::format("{} is in standby: \"twinsite undrain node {} --yes\" first",
-                                kept_away, kept_away));
+        return fail(
+            ErrorKind::conflict,
+            fmt::format("{} is drained or in standby: \"twinsite undrain node {} --yes\" first",
+                        kept_away, kept_away));
     }
     return whole ? Status()
                  : fail(ErrorKind::timeout,
@@ -72,12 +75,15 @@ Status Rolling::await_whole() {
                                     std::chrono::duration_cast<seconds>(wait_).count(), missing));
 }
 
-Status Rolling::drain(const std::string& node, bool away) {
-    machines_.progress().doing(node, away ? "drain" : "take it back");
+Status Rolling::drain(const std::string& node, Service service) {
+    const bool away = service != Service::all;
+    const char* what = service == Service::mirrors ? "drain" : "stop its mirrors";
+    machines_.progress().doing(node, away ? what : "take it back");
     const Exit done = run_drain(
         options_, {.kind = "node",
                    .name = node,
                    .away = away,
+                   .keep_mirrors = service == Service::mirrors,
                    .consent = {.yes = true, .allow_restarts = false, .wait_s = to_move_s}});
     return done == Exit::fine
                ? Status()
@@ -86,6 +92,9 @@ Status Rolling::drain(const std::string& node, bool away) {
 }
 
 Status Rolling::reboot(const std::string& node, const deploy::Step& start) {
+    if (topology_.node(node)->storage) {
+        TRY(drain(node, Service::none)); // refused, should it have the last good copy by now
+    }
     const std::string before = boot_id(machines_, node);
     if (before.empty()) {
         return fail(ErrorKind::unreachable, node + " does not answer");
@@ -110,7 +119,7 @@ Status Rolling::reboot(const std::string& node, const deploy::Step& start) {
 
 Status Rolling::visit(const std::string& node, const std::function<Status()>& work) {
     TRY(await_whole());
-    TRY(drain(node, true));
+    TRY(drain(node, Service::mirrors));
     const auto done = work().and_then([&]() -> Status {
         SystemClock clock;
         const bool member = poll_until(clock, Deadline::after(clock, wait_), interval, [&] {
@@ -127,7 +136,7 @@ Status Rolling::visit(const std::string& node, const std::function<Status()>& wo
                                 "{} --yes\", and run this again",
                                 done.error().message, node, node));
     }
-    return drain(node, false);
+    return drain(node, Service::all);
 }
 
 } // namespace twinsite::cli

@@ -31,7 +31,9 @@ public:
     Status reboot(const std::string& node, const deploy::Step& start);
 
 private:
-    Status drain(const std::string& node, bool away);
+    /// What a node still runs.
+    enum class Service { all, mirrors, none };
+    Status drain(const std::string& node, Service service);
 
     const Options& options_;
     const site::Topology& topology_;

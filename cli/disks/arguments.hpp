@@ -6,14 +6,6 @@
 
 namespace twinsite::cli {
 
-/// COMMAND calls RUN with HOW, a member of ALL.
-template <typename How>
-CLI::App* runs(CLI::App* command, Arguments& all, Exit (*run)(const Options&, const How&),
-               const How& how) {
-    return command->callback(
-        [&all, run, &how] { all.action = [&all, run, &how] { return run(all.options, how); }; });
-}
-
 inline CLI::Option* add_subject(CLI::App* command, std::string& subject) {
     return command->add_option("SUBJECT", subject, "A VM or a LUN; vm:NAME or lun:NAME says which")
         ->required();

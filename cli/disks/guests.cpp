@@ -35,20 +35,6 @@ Exit run_session() {
     return Exit::fine;
 }
 
-Exit with_topology(const Options& options,
-                   const std::function<Status(const site::Topology&)>& work) {
-    const auto loaded = load(options);
-    if (!loaded.topology) {
-        return loaded.exit;
-    }
-    const Status done = work(*loaded.topology);
-    if (done) {
-        return Exit::fine;
-    }
-    return report(options, done.error(),
-                  done.error().kind == ErrorKind::invalid_config ? Exit::usage : Exit::findings);
-}
-
 Result<const site::Vm*> find_vm(const site::Topology& topology, const std::string& name) {
     std::vector<std::string> known;
     for (const site::Vm& vm : topology.vms) {

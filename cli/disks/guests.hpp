@@ -8,7 +8,6 @@
 #include <twinsite/deploy/session.hpp>
 #include <twinsite/site/cib_values.hpp>
 
-#include <functional>
 #include <string>
 
 namespace twinsite::cli {
@@ -19,10 +18,6 @@ using deploy::Session;
 Result<Session> session_with(const std::string& node);
 /// The file of this program.
 std::string own_program();
-
-/// Loads the topology for WORK, and reports WORK's error.
-Exit with_topology(const Options& options,
-                   const std::function<Status(const site::Topology&)>& work);
 
 /// Never null. Error invalid_config, naming the nearest.
 Result<const site::Vm*> find_vm(const site::Topology& topology, const std::string& name);

@@ -145,6 +145,12 @@ private:
         const NamedDisk to = TRY(find_unused(topology_, destination));
         auto plan =
             TRY(site::plan_disk_move(topology_, *vm_, domain_, device, *to.lun, *to.volume));
+        if (plan.home != vm_->home) { // it may not fit there
+            const auto edit = [&](const std::string& text) {
+                return with_moved_disk(text, *vm_, plan);
+            };
+            TRY(edit_topology(options_.topology, edit).map([](const EditedTopology&) {}));
+        }
         plan.slice = TRY(slice_for(to, bytes));
         plan.host = TRY(find_host());
         // It outlives this process, should that be killed.

@@ -96,22 +96,28 @@ Status record_in_domain(const site::Topology& topology, const site::Vm& vm,
 }
 
 Status record_in_topology(const std::string& file, const site::Vm& vm, const site::DiskMove& move) {
-    const auto key = [&](std::string_view name) {
-        return std::array<std::string_view, 3>{"vms", vm.name, name};
-    };
-    std::string text = TRY(read_file(file, 64 * default_file_limit));
-    text = TRY(
-        config::set_member(text, key("luns"), fmt::format("[\"{}\"]", join(move.luns, "\", \""))));
-    if (move.home != vm.home) {
-        text = TRY(config::set_string(text, key("home"), move.home));
-        text = config::remove_member(text, key("host")).value_or(text); // one of the old site
-    }
+    const std::string before = TRY(read_file(file, 64 * default_file_limit));
+    const std::string text = TRY(with_moved_disk(before, vm, move));
     const auto loaded = TRY(config::parse_topology(text));
     return loaded.topology ? rewrite_file(file, text)
                            : fail(ErrorKind::conflict, loaded.findings.front().problem);
 }
 
 } // namespace
+
+Result<std::string> with_moved_disk(std::string text, const site::Vm& vm,
+                                    const site::DiskMove& move) {
+    const auto key = [&](std::string_view name) {
+        return std::array<std::string_view, 3>{"vms", vm.name, name};
+    };
+    text = TRY(
+        config::set_member(text, key("luns"), fmt::format("[\"{}\"]", join(move.luns, "\", \""))));
+    if (move.home != vm.home) {
+        text = TRY(config::set_string(text, key("home"), move.home));
+        text = config::remove_member(text, key("host")).value_or(text); // one of the old site
+    }
+    return text;
+}
 
 Result<Session> session_for_move(const std::string& host, const std::string& vm) {
     Session session = TRY(session_with(host));

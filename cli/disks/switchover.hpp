@@ -15,6 +15,10 @@ inline constexpr std::chrono::minutes longest_silence_in_move{3};
 /// With HOST, once what a command that was killed still does for VM there has ended.
 Result<Session> session_for_move(const std::string& host, const std::string& vm);
 
+/// TEXT, a topology file, as it is after MOVE.
+Result<std::string> with_moved_disk(std::string text, const site::Vm& vm,
+                                    const site::DiskMove& move);
+
 class Switchover {
 public:
     /// All references outlive it. SESSION: from session_for_move(), with the host of MOVE, or with

@@ -11,7 +11,7 @@ import time
 from pathlib import Path
 from xml.etree import ElementTree
 
-from . import files, keeper, network, pdu, power, programs, remote, root, witness
+from . import bmc, files, keeper, network, pdu, power, programs, remote, root, witness
 from . import node as nodes
 from .layout import CACHE, COMMAND, INSTALLED, NETWORKS, NODE_MIB, SOURCE, STATE, LabError, Layout, current
 
@@ -64,7 +64,9 @@ def down(quiet=False):
 def revive():
     """A reset is over when the node boots again; see keeper.keep()."""
     if (STATE / "topology.json").exists():
-        power.revive(current())
+        layout = current()
+        power.revive(layout)
+        bmc.follow(layout)
 
 
 def in_parallel(function, items):
@@ -108,9 +110,10 @@ def up(arguments):
     for node in layout.nodes.values():
         files.make_own_disk(node)
         files.write(nodes.suite_file(node), suite + "\n")
-    network.build(layout, programs.program(arguments.build, "lab-switch"), witness.third_places(layout))
+    network.build(layout, programs.program(arguments.build, "lab-switch"), witness.stations(layout) | bmc.stations(layout))
     pdu.start(layout, programs.program(arguments.build, "pdu-simulator"))
     witness.start(layout)
+    bmc.start(layout)
     say("power on")
     powered = time.monotonic()
     for node in layout.nodes.values():
@@ -129,7 +132,7 @@ def up(arguments):
 
 
 def lay_out_topology(arguments):
-    if not (arguments.majority or arguments.arbitrated or arguments.two_feeds):
+    if not (arguments.majority or arguments.arbitrated or arguments.two_feeds or arguments.bmc):
         shutil.copyfile(arguments.topology, STATE / "topology.json")
         return
     topology = json.loads(Path(arguments.topology).read_text())
@@ -141,6 +144,8 @@ def lay_out_topology(arguments):
             node["watchdog"] = "/dev/watchdog1"
     if arguments.two_feeds:
         pdu.add_second_feeds(topology)
+    if arguments.bmc:
+        bmc.add_to(topology)
     (STATE / "topology.json").write_text(json.dumps(topology, indent=2) + "\n")
 
 
@@ -317,6 +322,7 @@ def parser():
                          help='isolation policy "arbitrated": an etcd at a third place, watchdogs')
     command.add_argument("--two-feeds", action="store_true",
                          help="nodes with two supplies take the second from a second PDU of their site")
+    command.add_argument("--bmc", action="store_true", help="every node has a Redfish BMC, which is tried before its outlets")
     command.add_argument("--node-mib", type=int,
                          help="memory of each node; guests are tiny then, and the topology's sizes only place them")
     command.add_argument("--bare", action="store_true", help="nodes and their cluster, nothing in it")

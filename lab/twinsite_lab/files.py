@@ -4,7 +4,7 @@ import secrets
 import shlex
 import uuid
 
-from . import addresses, root, witness
+from . import addresses, bmc, root, witness
 from . import pdu as pdus
 from .layout import CACHE, GUEST_OFFSET, OWN_DISK, SOURCE, STATE, LabError, device_of
 from .node import own_disk
@@ -124,6 +124,8 @@ def lay_out_etc(layout, twinsite, empty):
     write(etc / "twinsite" / "topology.json", layout.path.read_text())
     for name, pdu in layout.topology.get("pdus", {}).items():
         write(etc / "twinsite" / f"{name}.secret", pdus.secret_of(name, pdu) + "\n", 0o600)
+    if bmc.stations(layout):
+        write(etc / bmc.SECRET_FILE.removeprefix("/etc/"), bmc.PASSWORD + "\n", 0o600)
     for name in layout.vms:
         write(etc / "twinsite" / "vm" / f"{name}.xml", guest_xml(layout, name))
     if empty:

@@ -96,7 +96,7 @@ class Layout:
                 storage=spec["addresses"].get("storage", ""),
                 management=f"{MANAGEMENT}.{11 + index}",
                 memory_mib=self.node_mib or spec.get("memory_mib", 640),
-                outlets=[(supply["pdu"], supply["outlet"]) for supply in spec.get("power", [])],
+                outlets=[(supply["pdu"], supply["outlet"]) for supply in spec.get("power", []) if "pdu" in supply],
             )
         self.pdus = {
             name: Pdu(name, spec["site"], spec["address"], spec.get("port", SNMP))

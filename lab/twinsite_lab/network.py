@@ -33,9 +33,9 @@ def free_ports(count, kind):
     return ports
 
 
-def plan(layout, third_places):
-    """What lab/wires/plan.hpp reads. THIRD_PLACES: name and MAC of what has a wire to each site."""
-    first, *others = layout.sites
+def plan(layout, stations):
+    """What lab/wires/plan.hpp reads. STATIONS: of each small node its MAC, and the sites that it has a wire to."""
+    first, *_ = layout.sites
     ports = [
         {"name": port_name(node.name, network), "network": network, "sites": [node.site], "mac": node.mac(network)}
         for node in layout.nodes.values()
@@ -45,8 +45,8 @@ def plan(layout, third_places):
         device = {"address": pdu.address, "port": pdu.port, "loopback_port": port}
         ports.append({"name": pdu.name, "network": "cluster", "sites": [pdu.site], "mac": f"02:77:ff:00:00:{number:02x}",
                       "device": device})  # fmt: skip
-    for name, mac in third_places.items():
-        ports.append({"name": port_name(name, "cluster"), "network": "cluster", "sites": [first, *others], "mac": mac})
+    for name, (mac, sites) in stations.items():
+        ports.append({"name": port_name(name, "cluster"), "network": "cluster", "sites": sites, "mac": mac})
     forward = [
         {"loopback_port": port, "node": node.management, "port": SSH}
         for node, port in zip(layout.nodes.values(), free_ports(len(layout.nodes), socket.SOCK_STREAM))
@@ -58,12 +58,12 @@ def plan(layout, third_places):
     return {"ports": ports}
 
 
-def build(layout, program, third_places):
+def build(layout, program, stations):
     if len(layout.sites) != 2:
         raise LabError("the lab joins two sites")
     FOLDER.mkdir(parents=True)
     file = FOLDER / "plan.json"
-    file.write_text(json.dumps(plan(layout, third_places), indent=1) + "\n")
+    file.write_text(json.dumps(plan(layout, stations), indent=1) + "\n")
     with open(FOLDER / "log", "ab") as log:
         process = subprocess.Popen([str(program), str(file)], stdin=subprocess.DEVNULL, stdout=log, stderr=log,
                                    start_new_session=True)  # fmt: skip

@@ -22,10 +22,23 @@ def outlet_changed(layout, pdu, outlet, value):
         supply(node)
 
 
-def supply(node):
-    """A node lives while its plug is in and any of its outlets is on."""
+def bmc_flag(node, name):
+    """See lab/node/redfish."""
+    return STATE / "bmc" / f"{node.name}.{name}"
+
+
+def is_fed(node):
+    """Its plug is in, and any of its outlets is on."""
     plugged = not nodes.unplugged(node).exists()
-    if plugged and (not node.outlets or any(outlet_on(pdu, number) for pdu, number in node.outlets)):
+    return plugged and (not node.outlets or any(outlet_on(pdu, number) for pdu, number in node.outlets))
+
+
+def supply(node):
+    """A node lives while it is fed, unless its BMC has switched it off. That forgets it with its own power."""
+    switched_off = bmc_flag(node, "switched-off")
+    if not is_fed(node):
+        switched_off.unlink(missing_ok=True)
+    if is_fed(node) and not switched_off.exists():
         nodes.start(node)
     else:
         nodes.kill(node)

@@ -1,12 +1,10 @@
 """The witness: corosync-qnetd or etcd on a small node at a third place, with its own wire to each site."""
 
 import shutil
-import subprocess
-import time
 from urllib.parse import urlsplit
 
-from . import kernel, network, root
-from .layout import CACHE, INSTALLED, SOURCE, STATE, LabError
+from . import network, small_node
+from .layout import CACHE, INSTALLED, STATE, LabError
 
 NAME = "witness"
 MAC = "02:77:fe:00:00:01"
@@ -54,46 +52,20 @@ def find_etcd():
     return program
 
 
-def lay_out(layout, own):
-    if not is_etcd(layout):
-        (own / "command").write_text(COMMAND)
-        return
-    shutil.copy(find_etcd(), own / "etcd")
-    (own / "command").write_text(ETCD_COMMAND)
-
-
-def third_places(layout):
-    return {NAME: MAC} if address_of(layout) else {}
+def stations(layout):
+    return {NAME: (MAC, list(layout.sites))} if address_of(layout) else {}
 
 
 def start(layout):
-    if not address_of(layout):
+    address = address_of(layout)
+    if not address:
         return
     own = STATE / "node" / NAME
     own.mkdir(parents=True)
-    lay_out(layout, own)
-    (STATE / "nodes" / f"{NAME}.env").write_text(f"export ADDRESS={address_of(layout)}\n")
-    (STATE / "nodes" / f"{NAME}.ip").write_text(f"address add {address_of(layout)} dev cluster0\nroute add default dev cluster0\n")
-    linux = kernel.ensure()
-    command = [
-        *linux.command(len(layout.nodes)), f"umid=twinsite-{NAME}", f"uml_dir={STATE}/uml", f"mem={MEMORY_MIB}M",
-        "rootfstype=hostfs", f"rootflags={root.ensure()}", "ro", "init=/sbin/lab-init", f"lab_source={SOURCE}/node",
-        f"lab_state={STATE}", f"lab_node={NAME}", "lab_suite=none", f"lab_modules={linux.modules}", "con=null",
-        "con0=null,fd:1", "con1=null", "ssl=null", "quiet", "panic=-1", "noreboot", "selinux=0",
-        f"vec1:{network.wire(NAME, 'cluster', MAC)}",
-    ]  # fmt: skip
-    log_path = STATE / "console" / f"{NAME}.log"
-    log_path.parent.mkdir(parents=True, exist_ok=True)
-    with open(log_path, "ab") as log:
-        process = subprocess.Popen(command, stdin=subprocess.DEVNULL, stdout=log, stderr=log, cwd="/",
-                                   start_new_session=True, env=kernel.environment(STATE / "memory"))  # fmt: skip
-    (STATE / "pids" / NAME).write_text(f"{process.pid}\n")
-    network.prefer(process.pid)
-    deadline = time.monotonic() + 60
-    while not (own / "serves").exists():
-        if process.poll() is not None or time.monotonic() > deadline:
-            raise LabError(f"the witness does not serve: see {log_path}")
-        time.sleep(0.05)
+    if is_etcd(layout):
+        shutil.copy(find_etcd(), own / "etcd")
+    command = f"ADDRESS={address}\n" + (ETCD_COMMAND if is_etcd(layout) else COMMAND)
+    small_node.start(layout, NAME, MAC, [address], command, MEMORY_MIB)
 
 
 def set_wire(site, up):

@@ -1,7 +1,7 @@
 twinsite_library(
   site
   SOURCES
-    change/addition.cpp change/difference.cpp change/disk_move.cpp change/domain_like.cpp change/drain.cpp change/go_live.cpp change/interruption.cpp change/maintenance.cpp
+    change/addition.cpp change/balance.cpp change/difference.cpp change/disk_move.cpp change/domain_like.cpp change/drain.cpp change/go_live.cpp change/interruption.cpp change/maintenance.cpp
     change/merge.cpp change/move.cpp change/new_nodes.cpp change/ownership.cpp change/removal.cpp change/resolve.cpp change/conflicts.cpp
     check/bans.cpp check/capacity.cpp check/configuration.cpp check/constraints.cpp
     check/corosync.cpp check/domain.cpp check/drbd_9.cpp check/identities.cpp check/placement.cpp check/power.cpp
@@ -14,7 +14,7 @@ twinsite_library(
     importing/storage_families.cpp importing/vms.cpp
     model/bmc.cpp model/cib_values.cpp model/constraint_syntax.cpp model/corosync_text.cpp model/failback_window.cpp model/fence_devices.cpp
     model/finding.cpp model/finding_kinds.cpp
-    model/host_memory.cpp model/inventory.cpp model/isolation_options.cpp model/movement.cpp model/ids.cpp
+    model/host_memory.cpp model/inventory.cpp model/isolation_options.cpp model/load.cpp model/movement.cpp model/ids.cpp
     model/option_names.cpp model/our_resources.cpp model/quoting.cpp model/reach.cpp model/references.cpp model/refuge.cpp model/scores.cpp model/split_marker.cpp
     model/spread.cpp model/state.cpp model/stated_names.cpp model/times.cpp model/topology.cpp model/utilization.cpp
     model/vm_mark.cpp model/xml.cpp

@@ -176,5 +176,55 @@ TEST_P(TwoFeeds, fencing) {
 
 INSTANTIATE_TEST_SUITE_P(Events, TwoFeeds, ::testing::ValuesIn(two_feed_events()), name_of);
 
+/// The agent is Debian's. What it claims is compared with whether the node lives.
+EventResult bmc_truth(Stage& stage) {
+    Script script(stage);
+    await_home(script, seconds(120));
+    const auto before = boots(stage);
+    for (const std::string fault : {"ignores", "stalls", "refuses", "garbles"}) {
+        const auto flag = LabControl::state_folder() / "bmc" / ("rz1-b." + fault);
+        script.must(replace_file(flag, ""), "the fault");
+        for (const std::string action : {"off", "reboot", "status"}) {
+            const std::string code(trim(script.run(
+                "rz1-a", "fence_redfish -a 10.77.1.202 -l fencer -S 'cat /etc/twinsite/bmc.secret' "
+                         "--ssl-insecure --power-timeout 1 -o " +
+                             action + " >&2; echo $?")));
+            script.tell(fmt::format("a BMC that {}: {} ends with {}", fault, action, code));
+            const bool says_on = action == "status" && (fault == "ignores" || fault == "stalls");
+            script.must(code == (says_on ? "0" : "1"), "that is not true");
+        }
+        remove_file(flag);
+    }
+    must_not_be_fenced(script, before);
+    return script.done();
+}
+
+/// ACTION strikes rz1-b; afterwards the journal of its PDU is empty or not.
+EventResult fenced_beside_bmc(Stage& stage, const std::string& action, bool by_pdu) {
+    Script script(stage);
+    const std::string boot = boots(stage).at("rz1-b");
+    script.must(script.lab().power("rz1-b", action), action);
+    await_fenced(script, "rz1-b", "rz1-a");
+    script.must(journal("pdu-rz1").empty() != by_pdu,
+                "the PDU did: " + join(journal("pdu-rz1"), ", "));
+    if (action == "off") {
+        script.must(script.lab().power("rz1-b", "on"), "power");
+    }
+    await_home(script, seconds(300));
+    await_settled(script, "rz1-a");
+    script.must(boots(stage).at("rz1-b") != boot, "it has not booted again");
+    return script.done();
+}
+
+TEST(Bmc, fences_first_and_only_in_truth) {
+    LabSession::choose("topology.json", {"--bmc"});
+    play({"bmc-truth", "no fault of a BMC makes a living node count as off", bmc_truth});
+    play({"bmc-hang", "a host hangs: its BMC switches it off and on",
+          [](Stage& stage) { return fenced_beside_bmc(stage, "hang", false); }});
+    play({"bmc-dark", "a host loses power, and its BMC with it: the PDU proves it",
+          [](Stage& stage) { return fenced_beside_bmc(stage, "off", true); }});
+    LabSession::choose("topology.json", {});
+}
+
 } // namespace
 } // namespace twinsite::lab

@@ -16,7 +16,7 @@ namespace twinsite::site {
 Result<std::vector<std::string>> drain_targets(const Topology& topology, const std::string& kind,
                                                const std::string& name);
 
-/// Nodes that the configuration of CIB keeps in standby, whoever put them there.
+/// Nodes that the configuration of CIB keeps in standby or drained, whoever put them there.
 std::set<std::string> nodes_in_standby(const Xml& cib);
 
 struct StandbyChange {
@@ -27,6 +27,12 @@ struct StandbyChange {
 /// CIB with NODES in standby, or out of it. Only a standby that this function set is taken back:
 /// the id of the pair tells. Error conflict when the cluster does not know a node.
 Result<StandbyChange> with_standby(Xml cib, const std::vector<std::string>& nodes, bool standby);
+
+/// CIB with NODES drained by constraints instead: all leaves them but the mirrors, which are
+/// promoted there only when no other copy is fit. with_standby() takes that back, too. Errors: the
+/// same.
+Result<StandbyChange> with_mirrors_only(Xml cib, const Topology& topology,
+                                        const std::vector<std::string>& nodes);
 
 /// Why draining NODES would lose the last good copy of a LUN; "" when it would not.
 std::string last_copy_on(const Topology& topology, const ClusterState& state,

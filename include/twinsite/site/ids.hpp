@@ -24,6 +24,10 @@ inline constexpr std::string_view watchdog_id = "watchdog";
 inline constexpr std::string_view constraint_prefix = "twinsite-";
 /// DRBD's handler bans a stale copy from promotion with a constraint of its own; it lifts it again.
 inline constexpr std::string_view mirror_fence_prefix = "twinsite-mirror-fence-";
+/// What a drain puts into the cluster, and only an undrain takes out.
+inline constexpr std::string_view drain_prefix = "twinsite-drain-";
+/// The node attribute of one that is drained, and keeps its mirrors.
+inline constexpr const char* drained_attribute = "twinsite-drained";
 /// Whether a constraint or fencing level of this id is rendered from the topology.
 bool is_rendered_constraint(std::string_view id);
 /// Whether a constraint is a promotion ban of DRBD's handler: ours, or the one DRBD ships.

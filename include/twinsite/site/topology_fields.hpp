@@ -118,7 +118,7 @@ void describe(auto& file, Node& node) {
                 .help = "Memory that the host keeps for itself; VMs may use the rest"});
     file.value("cpus", node.cpus,
                {.high = 65536,
-                .help = "Noted only: CPUs are shared, and nothing is calculated with them"});
+                .help = "CPUs of the host, for twinsite balance and the policy's cpu_overcommit"});
     file.object("addresses", Addresses{node},
                 {.required = true, .help = "Its addresses in each network"});
     file.list("power", PowerOf{node},
@@ -391,7 +391,7 @@ void describe(auto& file, Vm& vm) {
     file.value("memory_mib", vm.memory_mib,
                {.cib = "hv_memory placement-strategy",
                 .help = "The most memory it may use; 0: it is placed without looking for room"});
-    file.value("cpus", vm.cpus, {.high = 65536, .help = "Noted only"});
+    file.value("cpus", vm.cpus, {.high = 65536, .help = "Its virtual CPUs; see cpu_overcommit"});
     file.value("priority", vm.priority,
                {.low = -1000,
                 .high = 1000,
@@ -488,6 +488,11 @@ void describe(auto& file, Policy& policy) {
                 .cib = "storage_loss_timeout",
                 .help = "What a VM does whose host lost only its storage network: restart on "
                         "another host, or wait"});
+    file.value("cpu_overcommit", policy.cpu_overcommit,
+               {.low = 1,
+                .high = 100,
+                .help = "How many CPUs of VMs a site may have for each CPU of its hosts. Without "
+                        "it they are not counted"});
 }
 
 void describe(auto& file, Migration& migration) {

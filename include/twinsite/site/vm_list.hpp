@@ -1,6 +1,7 @@
 // All VMs with what they have: for people who keep lists.
 #pragma once
 
+#include <twinsite/site/load.hpp>
 #include <twinsite/site/site_map.hpp>
 #include <twinsite/site/xml.hpp>
 
@@ -38,6 +39,7 @@ struct ListedVm {
     /// When it was started on its node, or arrived there, in seconds since 1970. Nothing where the
     /// cluster found it running.
     std::optional<std::int64_t> since{};
+    std::optional<VmLoad> load{}; ///< for the caller to add
 };
 
 /// MAP is of TOPOLOGY and CIB; DOMAINS has the VMs' domain XMLs, as far as they are at hand.

@@ -1,8 +1,11 @@
 #include "lib/site/change/plain_set.hpp"
+#include "lib/site/model/scores.hpp"
 
 #include <twinsite/base/choice.hpp>
+#include <twinsite/base/copy_scores.hpp>
 #include <twinsite/base/text.hpp>
 #include <twinsite/site/drain.hpp>
+#include <twinsite/site/ids.hpp>
 #include <twinsite/site/site_map.hpp>
 
 #include <fmt/format.h>
@@ -34,7 +37,7 @@ namespace {
 /// Any other tool names the pair after the set that it is in, so this id tells whose it is; and it
 /// goes with the pair when an admin takes the node out of standby by hand.
 std::string drain_id(const Xml& node) {
-    return fmt::format("twinsite-drain-{}", node.get("id"));
+    return fmt::format("{}{}", drain_prefix, node.get("id"));
 }
 
 bool is_standby(const Xml& pair) {
@@ -93,6 +96,77 @@ Xml* entry_of(Xml& cib, const std::string& name) {
     return nullptr;
 }
 
+/// A regular expression for these ids, whose only special character is the dot.
+std::string alternatives(const std::vector<std::string>& ids) {
+    std::string all;
+    for (const char letter : join(ids, "|")) {
+        all += letter == '.' ? "[.]" : std::string(1, letter);
+    }
+    return all;
+}
+
+/// By patterns, so that resources can come and go meanwhile. Fence devices stay: a node cannot use
+/// one that is banned from it.
+std::vector<Xml> drain_constraints(const Topology& topology, const Xml& resources,
+                                   const Xml& node) {
+    std::vector<std::string> mirrors;
+    std::set<std::string> staying;
+    for (const Lun& lun : topology.luns) {
+        mirrors.push_back(mirror_id(lun.name));
+        staying.insert(
+            {mirror_clone_id(lun.name), lun_group_id(lun.name), second_address_id(lun.name)});
+    }
+    std::vector<std::string> others;
+    for (const Xml& resource : resources.children) {
+        const std::string id(resource.get("id"));
+        const Xml* inner = resource.child("primitive");
+        if (!staying.contains(id) && !id.starts_with(vm_id("")) &&
+            (inner == nullptr ? resource : *inner).get("class") != "stonith") {
+            others.push_back(id);
+        }
+    }
+    const std::string id = drain_id(node);
+    const std::string name(node.get("uname"));
+    const Xml elsewhere{
+        "expression",
+        {{"id", id + "-expr"}, {"attribute", "#uname"}, {"operation", "ne"}, {"value", name}},
+        {}};
+    // A drain must not lift a worse copy above a better one. %1 is the mirror that has matched.
+    const Xml is_good{"expression",
+                      {{"id", id + "-good"},
+                       {"attribute", "master-%1"},
+                       {"operation", "gte"},
+                       {"type", "number"},
+                       {"value", std::to_string(CopyScores().good)}},
+                      {}};
+    const Xml rule{"rule",
+                   {{"id", id + "-rule"},
+                    {"role", "Promoted"},
+                    {"score", std::to_string(Scores().lun_not_drained)}},
+                   {elsewhere, is_good}};
+    return {{"rsc_location",
+             {{"id", id + "-ban"},
+              {"rsc-pattern", fmt::format("^({}{}{})$", vm_id(".*"), others.empty() ? "" : "|",
+                                          alternatives(others))},
+              {"node", name},
+              {"score", "-INFINITY"}},
+             {}},
+            {"rsc_location",
+             {{"id", id + "-luns"},
+              {"rsc-pattern", fmt::format("^({})-clone$", alternatives(mirrors))}},
+             {rule}}};
+}
+
+void take_back_constraints(Xml& cib, Xml& node) {
+    const auto is_ours = [begin = drain_id(node) + "-"](const Xml& each) {
+        return each.get("id").starts_with(begin);
+    };
+    std::erase_if(node.children, is_ours);
+    if (Xml* constraints = cib.ensure("configuration").child("constraints")) {
+        std::erase_if(constraints->children, is_ours);
+    }
+}
+
 } // namespace
 
 std::set<std::string> nodes_in_standby(const Xml& cib) {
@@ -100,7 +174,8 @@ std::set<std::string> nodes_in_standby(const Xml& cib) {
     const Xml* section = nodes_of(cib);
     if (section != nullptr) {
         for (const Xml& node : section->children) {
-            if (standby_of(node) != nullptr) {
+            if (standby_of(node) != nullptr ||
+                node.child_with_id(drain_id(node) + "-set") != nullptr) {
                 found.emplace(node.get("uname"));
             }
         }
@@ -115,6 +190,7 @@ Result<StandbyChange> with_standby(Xml cib, const std::vector<std::string>& node
         if (node == nullptr) {
             return fail(ErrorKind::conflict, fmt::format("the cluster does not know {}", name));
         }
+        take_back_constraints(cib, *node);
         const Xml* pair = standby_of(*node);
         if (pair != nullptr && pair->get("id") != drain_id(*node)) {
             left.push_back(name);
@@ -125,6 +201,25 @@ Result<StandbyChange> with_standby(Xml cib, const std::vector<std::string>& node
         }
     }
     return StandbyChange{std::move(cib), std::move(left)};
+}
+
+Result<StandbyChange> with_mirrors_only(Xml cib, const Topology& topology,
+                                        const std::vector<std::string>& nodes) {
+    StandbyChange change = TRY(with_standby(std::move(cib), nodes, false));
+    Xml& configuration = change.cib.ensure("configuration");
+    const Xml resources = configuration.ensure("resources");
+    Xml& constraints = configuration.ensure("constraints");
+    for (const std::string& name : nodes) {
+        Xml& node = *entry_of(change.cib, name);
+        const Xml pair{
+            "nvpair",
+            {{"id", drain_id(node) + "-pair"}, {"name", drained_attribute}, {"value", "on"}},
+            {}};
+        node.add({"instance_attributes", {{"id", drain_id(node) + "-set"}}, {pair}});
+        std::ranges::move(drain_constraints(topology, resources, node),
+                          std::back_inserter(constraints.children));
+    }
+    return change;
 }
 
 std::string last_copy_on(const Topology& topology, const ClusterState& state,

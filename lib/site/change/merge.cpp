@@ -178,6 +178,7 @@ void merge_prefixed(Xml& live, const Xml& wanted) {
     }
     std::erase_if(live.children, [&](const Xml& element) {
         return is_rendered_constraint(element.get("id")) &&
+               !element.get("id").starts_with(drain_prefix) &&
                !wanted_by_id.contains(element.get("id"));
     });
     std::unordered_set<std::string> there;

@@ -97,8 +97,9 @@ Topology with_homes(Topology topology, const HomeChange& change) {
         }
     }
     for (Vm& vm : topology.vms) {
-        if (named(change.vms, vm.name)) {
+        if (named(change.vms, vm.name) && vm.home != change.to) {
             vm.home = change.to;
+            vm.host.clear(); // one of the old site
         }
     }
     return topology;

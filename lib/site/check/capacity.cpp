@@ -88,10 +88,49 @@ void check_largest(const Topology& topology, const NormalLoad& load,
     }
 }
 
+/// Pacemaker is not told: after a failure a slow VM is better than none.
+void check_cpus(const Topology& topology, const std::string& site, std::vector<Finding>& findings) {
+    const std::int64_t ratio = topology.policy.cpu_overcommit;
+    std::int64_t offered = 0;
+    std::int64_t largest = 0;
+    for (const Node& node : topology.nodes) {
+        const std::int64_t cpus = node.compute && node.site == site ? node.cpus * ratio : 0;
+        offered += cpus;
+        largest = std::max(largest, cpus);
+    }
+    std::int64_t own = 0;
+    std::int64_t all = 0;
+    for (const Vm& vm : topology.vms) {
+        const std::int64_t cpus = std::max<std::int64_t>(vm.cpus, 1);
+        own += vm.home == site ? cpus : 0;
+        all += cpus;
+    }
+    const auto tell = [&](std::string_view when, std::int64_t needed, std::int64_t room) {
+        findings.push_back(
+            {"cpu-overcommitted", Severity::warning, fmt::format("/sites/{}", site),
+             fmt::format("{}the VMs in {} have {} CPUs, and its hosts may carry {}", when, site,
+                         needed, room),
+             "State \"cpus\" of every host, give VMs fewer, or raise \"cpu_overcommit\"."});
+    };
+    if (own > offered) {
+        tell("", own, offered);
+        findings.back().severity = Severity::error;
+    } else if (offered > largest && own > offered - largest) {
+        tell("when its largest host is lost ", own, offered - largest);
+    } else if (all > offered) {
+        tell("when the other site is lost ", all, offered);
+    }
+}
+
 } // namespace
 
 std::vector<Finding> check_capacity(const Topology& topology) {
     std::vector<Finding> findings = check_home_capacity(topology);
+    if (topology.policy.cpu_overcommit > 0) {
+        for (const std::string& site : topology.sites) {
+            check_cpus(topology, site, findings);
+        }
+    }
     const NormalLoad load(topology);
     if (load.known()) {
         check_losses(topology, load, findings);

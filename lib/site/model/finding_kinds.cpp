@@ -96,6 +96,10 @@ constexpr auto kinds = std::to_array<FindingKind>({
     {"home-does-not-fit", file, "The VMs of a site do not fit into it",
      "The hosts of the site have less memory than its VMs need, with nothing lost.",
      "Add memory or a host, or give VMs another home."},
+    {"cpu-overcommitted", file, "The VMs of a site have too many CPUs",
+     "They have more than the policy's cpu_overcommit allows: now, or after the loss of a host or "
+     "of the other site. They would run all the same, but slowly.",
+     "Add a host, give VMs fewer CPUs, or raise cpu_overcommit."},
     {"host-loss-does-not-fit", file, "When a host is lost, some VMs fit nowhere",
      "The other hosts together, or each by itself, have too little memory left.",
      "Add memory or a host, or run fewer VMs there."},

@@ -28,6 +28,8 @@ struct Scores {
     int lun_home = 200;
     /// Beside lun_home, while the failback window is open; beside vm_home where VMs do not follow.
     int home_in_window = 1000;
+    /// For every copy but a drained one: more than home, window and stickiness together.
+    int lun_not_drained = 2000;
     int lun_member_stickiness = 0;
 };
 

@@ -60,6 +60,9 @@ std::string node_word(const NodeState* state) {
     if (state->maintenance) {
         return "maintenance";
     }
+    if (!state->standby && state->attributes.contains(drained_attribute)) {
+        return "drained";
+    }
     return state->standby ? "standby" : "online";
 }
 

@@ -22,8 +22,8 @@ Tone tone_of(const std::string& node_state) {
     if (node_state == "online") {
         return Tone::good;
     }
-    const bool serves_again =
-        node_state == "standby" || node_state == "maintenance" || node_state == "joining";
+    const bool serves_again = node_state == "standby" || node_state == "drained" ||
+                              node_state == "maintenance" || node_state == "joining";
     return serves_again ? Tone::warning : Tone::bad;
 }
 

@@ -7,6 +7,7 @@
 #include <fmt/chrono.h>
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <ctime>
 #include <numeric>
 
@@ -45,6 +46,24 @@ std::string networks(const ListedVm& vm, bool with_macs) {
     return join(all, ", ");
 }
 
+using Words = std::vector<std::string>;
+
+/// The columns of the load are there only when some VM has one.
+Words with_load(const std::vector<ListedVm>& vms, Words columns, const Words& of_load) {
+    if (std::ranges::any_of(vms, [](const ListedVm& vm) { return vm.load.has_value(); })) {
+        columns.insert(columns.end(), of_load.begin(), of_load.end());
+    }
+    return columns;
+}
+
+Words rates(const ListedVm& vm) {
+    const auto mean = [](const Series& series) {
+        return series.seconds > 0 ? fmt::format("{:.2f}", series.mean()) : "";
+    };
+    const VmLoad load = vm.load.value_or(VmLoad());
+    return {mean(load.cpus), mean(load.disk_mib), mean(load.network_mib)};
+}
+
 } // namespace
 
 std::string to_text(const std::vector<ListedVm>& vms, bool colour) {
@@ -57,6 +76,12 @@ std::string to_text(const std::vector<ListedVm>& vms, bool colour) {
                            {"there since"},
                            {"networks"},
                            {"disks"}}};
+    const auto add_load = [&](const Words& columns) {
+        for (const std::string& column : with_load(vms, {}, columns)) {
+            rows.back().insert(rows.back().end() - 1, {column});
+        }
+    };
+    add_load({"CPUs used", "disk MiB/s", "net MiB/s"});
     for (const ListedVm& vm : vms) {
         const bool away = !vm.site.empty() && vm.site != vm.home;
         rows.push_back({{vm.name},
@@ -68,6 +93,7 @@ std::string to_text(const std::vector<ListedVm>& vms, bool colour) {
                         {time(vm.since)},
                         {vm.networks ? networks(vm, false) : "?"},
                         {disks(vm)}});
+        add_load(rates(vm));
     }
     std::string text;
     for (const std::string& line : table_lines(rows, colour)) {
@@ -77,15 +103,20 @@ std::string to_text(const std::vector<ListedVm>& vms, bool colour) {
 }
 
 std::string to_csv(const std::vector<ListedVm>& vms) {
-    std::string text = csv_line({"vm", "home", "site", "node", "state", "memory_mib", "cpus",
-                                 "on_node_since", "networks", "disks", "disks_mib"});
+    std::string text =
+        csv_line(with_load(vms,
+                           {"vm", "home", "site", "node", "state", "memory_mib", "cpus",
+                            "on_node_since", "networks", "disks", "disks_mib"},
+                           {"cpus_used", "disk_mib_s", "network_mib_s"}));
     for (const ListedVm& vm : vms) {
         const std::int64_t size = std::accumulate(
             vm.disks.begin(), vm.disks.end(), std::int64_t{0},
             [](std::int64_t sum, const ListedDisk& disk) { return sum + disk.size_mib; });
-        text += csv_line({vm.name, vm.home, vm.site, vm.node, vm.state, number(vm.memory_mib),
-                          number(vm.cpus), time(vm.since), networks(vm, true), disks(vm),
-                          number(size)});
+        text += csv_line(with_load(vms,
+                                   {vm.name, vm.home, vm.site, vm.node, vm.state,
+                                    number(vm.memory_mib), number(vm.cpus), time(vm.since),
+                                    networks(vm, true), disks(vm), number(size)},
+                                   rates(vm)));
     }
     return text;
 }

@@ -51,7 +51,7 @@ TEST_F(Completion, offers_names_where_names_are_due) {
     };
     const Row rows[] = {
         {{"mov"}, "move"},
-        {{"move", ""}, "vm lun"},
+        {{"move", ""}, "vm lun disk"},
         {{"move", "vm", ""}, "rot rosa blau cyan"},
         {{"move", "vm", "ro"}, "rot rosa"},
         {{"move", "lun", ""}, "red blue"},
@@ -83,7 +83,7 @@ TEST_F(Completion, offers_names_where_names_are_due) {
 
 TEST_F(Completion, is_silent_about_a_file_that_is_no_topology) {
     EXPECT_EQ(offered({"move", "vm", ""}, "{"), "");
-    EXPECT_EQ(offered({"move", ""}, "{"), "vm lun");
+    EXPECT_EQ(offered({"move", ""}, "{"), "vm lun disk");
 }
 
 } // namespace

@@ -158,5 +158,24 @@ TEST_F(EventInCib, what_if_live_knows_when_the_rest_has_no_quorum) {
     EXPECT_EQ(host.find("quorum"), std::string::npos) << host;
 }
 
+TEST_F(EventInCib, a_drain_that_keeps_the_mirrors_gives_way_when_the_other_copy_dies) {
+    const auto run = script_in_root(R"(cd /files; set -ex; export CIB_file=$PWD/all.xml
+t() { twinsite --topology topology.json "$@"; }
+settle() { crm_simulate -x all.xml -S -q true -O all.xml "$@" >/dev/null; }
+t drain node rz1-a --keep-mirrors --yes; settle
+t plan
+t status | grep 'rz1-a.*drained'
+crm_resource -W -r lun_red | grep rz2-a
+crm_resource -W -r mirror_red-clone | grep rz1-a
+settle -d rz2-a
+crm_attribute -N rz1-a -n master-mirror_red -l reboot -v 1000; settle
+crm_resource -W -r lun_red | grep rz1-a
+crm_resource -W -r vm_rot | grep rz1-b
+t undrain node rz1-a --yes
+test $(grep -c twinsite-drain all.xml) = 0)",
+                                    scratch.path());
+    EXPECT_EQ(run.exit_code, 0) << run.out << run.err;
+}
+
 } // namespace
 } // namespace twinsite::testing

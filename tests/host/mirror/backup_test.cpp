@@ -15,12 +15,16 @@ using ::testing::HasSubstr;
 constexpr const char* topology = R"({"cluster": "metro", "sites": {"a": {}, "b": {}},
 "nodes": {
   "solo": {"site": "a", "roles": ["storage", "compute"], "addresses": {"cluster": ["10.0.0.1"]}},
-  "other": {"site": "b", "roles": ["storage"], "addresses": {"cluster": ["10.0.0.2"]}}},
+  "other": {"site": "b", "roles": ["storage", "compute"], "addresses": {"cluster": ["10.0.0.2"]}}},
 "luns": {"red": {"home": "a", "mirror": {
   "nodes": {"solo": "/dev/vg0/red", "other": "/dev/ubdb"}, "device": "/dev/drbd0", "port": 7789}}},
 "vms": {"rot": {"home": "a", "luns": ["red"], "config": "/etc/twinsite/rot.xml"}}})";
 
+/// Its file system is on NVMe, for which its kernel needs no module.
 constexpr const char* domain = R"(<domain type='qemu'><name>rot</name>
+<commandline xmlns='http://libvirt.org/schemas/domain/qemu/1.0'>
+<arg value='-drive'/><arg value='file=/tmp/fs,format=raw,if=none,id=fs'/>
+<arg value='-device'/><arg value='nvme,serial=1,drive=fs,addr=9'/></commandline>
 <memory unit='MiB'>128</memory>
 <os><type arch='x86_64' machine='pc'>hvm</type><kernel>/usr/share/twinsite-guest/vmlinuz</kernel>
 <initrd>/tmp/initramfs</initrd><cmdline>console=ttyS0 quiet mitigations=off nokaslr</cmdline></os>
@@ -156,7 +160,7 @@ TEST_F(Backups, a_guest_is_frozen_for_the_snapshot_and_always_thawed) {
                     "$CIB_file && crm_simulate -x $CIB_file -S -O $CIB_file");
     run("HOST_UUID=$(cat /proc/sys/kernel/random/uuid) setsid sh /lab/source/services/20-libvirt "
         "&>/dev/null; "
-        "virsh create /etc/twinsite/rot.xml");
+        "mke2fs -t ext4 /tmp/fs 8m && virsh create /etc/twinsite/rot.xml");
     const auto thawed = [] { return sh("virsh domfsinfo rot").code == 0; };
     ASSERT_TRUE(eventually(thawed, Milliseconds(400000)));
     for (const std::string fate : {"true", "kill -9 $1"}) {

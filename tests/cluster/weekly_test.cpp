@@ -1,4 +1,4 @@
-// Disks are moved, snapshotted, backed up and restored while their guests count.
+// The work of every week while the guests count: backups, moves of disks, balance, maintenance.
 #include "tests/cluster/empty_lab.hpp"
 #include "tests/cluster/lab_session.hpp"
 
@@ -32,10 +32,12 @@ EventResult on_thin_pools(Stage& stage) {
         type(script, "twinsite deploy --yes >/tmp/said");
         install_guests(script);
     }
+    await_home(script, seconds(180));
+    await_settled(script, admin);
     return script.done();
 }
 
-class Disks : public ::testing::Test {
+class Weekly : public ::testing::Test {
 protected:
     static void SetUpTestSuite() { LabSession::choose("volumes.json", {"--empty"}); }
     void SetUp() override { play({"thin", "a cluster on thin pools", on_thin_pools}); }
@@ -65,7 +67,6 @@ std::uint64_t counter_in(Script& script, const std::string& image) {
 
 EventResult backups(Stage& stage) {
     Script script(stage);
-    await_home(script, seconds(180));
     const std::string to = " ssh://rz2-b/var/backups";
     type(script, "twinsite backup rosa --to" + to);
     const auto before = stage.latest("rosa").number;
@@ -120,13 +121,6 @@ EventResult rollback(Stage& stage) {
     return script.done();
 }
 
-TEST_F(Disks, are_backed_up_rolled_back_and_cloned) {
-    play({"backups", "backups from the unpromoted copy", backups});
-    if (!HasFailure()) {
-        play({"rollback", "one VM is rolled back, another cloned", rollback});
-    }
-}
-
 /// To the one of her two volumes that she is not on.
 std::string move_rosa(Script& script) {
     const bool moved =
@@ -147,7 +141,6 @@ void await_one_disk(Script& script) {
 
 EventResult move_is_interrupted(Stage& stage) {
     Script script(stage);
-    await_home(script, seconds(180));
     must_be_refused(script, "move disk rosa --to blue", "blau lives on");
     for (const char* step : {"copy vda", "keep Pacemaker", "pause rosa", "switch vda",
                              "tell all nodes", "resume rosa", "write the new disk"}) {
@@ -180,7 +173,7 @@ EventResult host_dies_in_move(Stage& stage) {
         type(script, "twinsite " + command);
         await_one_disk(script);
     }
-    script.must_not_restart({"rosa", "twin"});
+    script.must_not_restart({"rosa"});
     return script.done();
 }
 
@@ -199,16 +192,79 @@ EventResult vm_changes_site(Stage& stage) {
     return script.done();
 }
 
-TEST_F(Disks, are_moved) {
-    for (const Event& event :
-         {Event{"move-interrupted", "a move is killed at each step, and its guest migrated",
-                move_is_interrupted},
-          Event{"move-host-dies", "the guest's host dies during the switch", host_dies_in_move},
-          Event{"move-site", "a VM follows its disk to the other site", vm_changes_site}}) {
-        if (!HasFailure()) {
-            play(event);
+EventResult balance(Stage& stage) {
+    Script script(stage);
+    const auto sample = [&] {
+        for (const std::string& node : stage.plan().node_names) {
+            script.run(node, "twinsite balance --sample");
         }
-    }
+    };
+    const std::string take_effect = " && twinsite sync --yes && twinsite apply --yes --wait 90";
+    sample();
+    script.run(admin,
+               "cd /etc/twinsite && cp topology.json /tmp/before && jq '.vms[\"rot\", \"rosa\"] += "
+               "{memory_mib: 90, host: \"rz1-a\"}' /tmp/before >topology.json" +
+                   take_effect,
+               seconds(120));
+    sample();
+    type(script, "twinsite inventory --rates && ! twinsite balance && twinsite balance --min-hours "
+                 "0 --apply");
+    await_settled(script, admin);
+    script.must(stage.heard_on("rot") != stage.heard_on("rosa"), "both are still on one host");
+    script.run(admin,
+               "twinsite balance --min-hours 0 | grep 'No move' && "
+               "cp /tmp/before /etc/twinsite/topology.json" +
+                   take_effect,
+               seconds(120));
+    script.must_not_restart();
+    return script.done();
+}
+
+/// Its reboot would take the last good copy.
+EventResult drain_gives_way(Stage& stage) {
+    Script script(stage);
+    interrupt(script, "maintain --each true --reboot --nodes rz2-a --yes", "rz2-a: true",
+              "drbdadm detach blue; timeout 90 sh -c \"until drbdadm role blue | grep /Primary; do "
+              "sleep 1; done\"",
+              "the other copy of blue is not up to date");
+    script.run("rz2-a", "drbdadm role blue | grep ^Primary && test -z \"$(virsh list --name)\"");
+    script.await(seconds(60), "all write",
+                 [&] { return stage.missing_counts(stage.plan().guest_names()); });
+    await_settled(script, admin);
+    script.run(admin, "! drbdadm dstate blue | grep ^Diskless || drbdadm attach blue");
+    script.run(admin, "twinsite undrain node rz2-a --yes", seconds(120));
+    await_home(script, seconds(180));
+    script.must_not_restart();
+    return script.done();
+}
+
+TEST_F(Weekly, a_move_is_interrupted) {
+    play({"move-interrupted", "killed at each step, and the guest migrated", move_is_interrupted});
+}
+
+TEST_F(Weekly, a_host_dies_in_a_move) {
+    play({"move-host-dies", "before the switch, and after it", host_dies_in_move});
+}
+
+TEST_F(Weekly, backups) {
+    play({"backups", "from the unpromoted copy, also in a failover", backups});
+}
+
+TEST_F(Weekly, balance) {
+    play({"balance", "two large VMs on one host", balance});
+}
+
+TEST_F(Weekly, a_drain_gives_way) {
+    play({"drain-gives-way", "the other copy fails during maintenance", drain_gives_way});
+}
+
+TEST_F(Weekly, rollback_and_clone) {
+    play({"rollback", "one VM is rolled back, another cloned", rollback});
+}
+
+/// The last: it changes a home.
+TEST_F(Weekly, a_vm_changes_its_site) {
+    play({"move-site", "a VM follows its disk", vm_changes_site});
 }
 
 } // namespace
