@@ -1,6 +1,7 @@
 #include "ocf/agent.hpp"
 
 #include "ocf/last_parameters.hpp"
+#include "ocf/roll_call.hpp"
 
 #include <twinsite/base/one_line.hpp>
 #include <twinsite/log/log.hpp>
@@ -9,6 +10,7 @@
 #include <sys/stat.h>
 
 #include <algorithm>
+#include <array>
 #include <cstdio>
 #include <exception>
 
@@ -51,6 +53,23 @@ int finish(const Outcome& outcome, const Environment& environment) {
     return static_cast<int>(outcome.code);
 }
 
+/// Only under Pacemaker, whose daemons set PCMK_service, and never at the cost of bad news.
+void call_the_roll(const Request& request, const Outcome& outcome, const Clock& clock) {
+    constexpr Milliseconds timeout{3000};
+    if (request.action != "monitor" || request.probe ||
+        !request.environment.contains("PCMK_service")) {
+        return;
+    }
+    process::SystemCommandRunner runner;
+    const RollCall call{request.node(), "/run/twinsite/roll-call", runner, clock};
+    call.answer(request.resource());
+    using enum ExitCode;
+    constexpr std::array running{success, running_promoted, degraded, degraded_promoted};
+    if (std::ranges::count(running, outcome.code) > 0 && request.deadline.left(clock) > timeout) {
+        static_cast<void>(call.take(Deadline::after(clock, timeout))); // the next one is due soon
+    }
+}
+
 Outcome perform(const Description& description, std::string_view action,
                 const Environment& environment, const AgentFactory& factory) {
     const SystemClock clock;
@@ -61,7 +80,9 @@ Outcome perform(const Description& description, std::string_view action,
     const ActionTable table = factory(*request);
     for (const auto& [name, act] : table) {
         if (name == action) {
-            return act();
+            Outcome outcome = act();
+            call_the_roll(*request, outcome, clock);
+            return outcome;
         }
     }
     return Outcome::of(ExitCode::unimplemented,

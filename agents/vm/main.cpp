@@ -1,5 +1,6 @@
 // ocf:twinsite:vm
 #include "agents/vm/description.hpp"
+#include "agents/vm/own_attributes.hpp"
 #include "agents/vm/vm_agent.hpp"
 
 #include <twinsite/hypervisor/libvirt.hpp>
@@ -46,7 +47,14 @@ private:
     vm::VmAgent agent_;
 };
 
-ocf::Outcome perform(const ocf::Request& request) {
+ocf::Outcome perform(const ocf::Request& given) {
+    SystemClock clock;
+    process::SystemCommandRunner runner;
+    const auto completed = vm::with_own_attributes(given, runner, clock);
+    if (!completed) {
+        return ocf::Outcome::of(completed.error());
+    }
+    const ocf::Request& request = *completed;
     auto settings = vm::read_settings(request);
     if (!settings) {
         return ocf::Outcome::of(settings.error());

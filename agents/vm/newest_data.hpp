@@ -23,7 +23,7 @@ struct NewestDataOf {
 };
 using NewestData = std::vector<NewestDataOf>;
 
-/// The resource's meta attribute that holds it: Pacemaker hands it to every action on every node.
+/// The resource's meta attribute that holds it for the other nodes (own_attributes.hpp).
 inline constexpr const char* newest_data_attribute = "newest_data";
 
 /// Of what drifted, what holds data; the rest is only configuration.

@@ -159,6 +159,9 @@ private:
         if (!moved) {
             const auto ended = end_disk_move(topology_, progress_, *vm_);
             const std::string outcome = ended ? *ended : ended.error().message;
+            if (find_host().value_or(plan.host) != plan.host) {
+                moved.error().message = fmt::format("{} has left {} meanwhile", name_, plan.host);
+            }
             if (!outcome.empty() && outcome != moved.error().message) {
                 moved.error().message += "; " + outcome;
             }

@@ -45,6 +45,39 @@ EventResult host_loses_all_networks(Stage& stage) {
     return script.done();
 }
 
+/// What a merge of partitions can leave (docs/dev/decisions/0088). That takes a cut in the middle
+/// of an election, so here the old history is put back by hand.
+EventResult old_history_returns(Stage& stage) {
+    Script script(stage);
+    await_home(script, seconds(120));
+    const std::string host = node_of_first_site(stage.plan(), true);
+    const std::string other = stage.observer(host);
+    const std::string state = fmt::format("//node_state[@uname='{}']", host);
+    await_settled(script, other);
+    script.run(other, "crm_attribute -n enable-startup-probes -v true && crm_attribute -n "
+                      "maintenance-mode -v false");
+    script.run(other, fmt::format("(echo '<cib><configuration>'; cibadmin -Q -o crm_config; "
+                                  "echo '</configuration><status>'; cibadmin -Q -A \"{}\"; "
+                                  "echo '</status></cib>') >/tmp/before",
+                                  state));
+    script.run(other, "crm_attribute -n enable-startup-probes -v false && crm_attribute -n "
+                      "maintenance-mode -v true");
+    script.run(other, "stonith_admin --reboot " + host);
+    await_fenced(script, host, other);
+    script.await(seconds(120), "it has joined again", [&] {
+        return script.lab().on(
+                   other, fmt::format("cibadmin -Q -A \"{}[@join='member']/lrm[not(*/*)]\"", state))
+                   ? ""
+                   : "no";
+    });
+    await_settled(script, other);
+    script.run(other, "cibadmin --modify --xml-file /tmp/before");
+    await_home(script, seconds(300));
+    script.tell(script.run(other, "cat /lab/state/node/*/var/log/pacemaker/pacemaker.log | "
+                                  "grep 'status of all resources to be redetected'"));
+    return script.done();
+}
+
 /// Behind the topology's back one site has more votes. In a cut it is quorate, and has the other
 /// one switched off over a network of its own: that one must not have written in the meantime.
 EventResult cut_between_unequal_sites(Stage& stage) {
@@ -233,6 +266,10 @@ EventResult clock_goes_forward(Stage& stage) {
 TEST_F(KeepHome, a_host_loses_all_its_networks) {
     play({"keep-home-isolated", "a host with guests and their LUN loses every network",
           host_loses_all_networks});
+}
+TEST_F(KeepHome, an_old_history_returns) {
+    play({"keep-home-old-history", "Pacemaker forgets that a host has rebooted",
+          old_history_returns});
 }
 TEST_F(KeepHome, a_black_out) {
     play({"keep-home-black-out", "all nodes lose power at once", black_out});

@@ -72,8 +72,8 @@ EventResult backups(Stage& stage) {
     const auto before = stage.latest("rosa").number;
     type(script, "twinsite backup rosa --to" + to + " | grep 'rz2-a: take a snapshot'");
     const auto after = stage.latest("rosa").number;
-    type(script, "twinsite restore rosa --to red/spare --yes --from" + to);
-    const auto restored = counter_in(script, "dd if=/dev/drbd3 iflag=direct count=2");
+    type(script, "twinsite restore rosa --to red/copy --yes --from" + to);
+    const auto restored = counter_in(script, "dd if=/dev/drbd4 iflag=direct count=2");
     script.must(before <= restored && restored <= after,
                 fmt::format("write {} was restored, not one of {} to {}", restored, before, after));
     must_be_refused(script, "restore rosa --from" + to, "stop it first");
@@ -108,11 +108,15 @@ EventResult rollback(Stage& stage) {
     must_be_refused(script, "snapshot rollback cyan before-upgrade", "stop it first");
     script.run(admin,
                "crm_resource -r vm_cyan --meta -p target-role -v Stopped && crm_resource --wait");
+    interrupt(script, "snapshot rollback cyan before-upgrade --yes", "write vda", "kill -9 $1",
+              "exit -9");
+    type(script, "crm_resource -r vm_cyan --meta -d target-role && crm_resource --wait && "
+                 "crm_mon -1 | grep 'partly restored'");
     type(script, "twinsite snapshot rollback cyan before-upgrade --yes");
     const auto found =
         counter_in(script, "twinsite backup cyan --to - >/tmp/cyan && cat /tmp/cyan");
     script.must(before <= found && found <= after, fmt::format("cyan is at write {}", found));
-    script.run(admin, "crm_resource -r vm_cyan --meta -d target-role");
+    script.run(admin, "crm_resource -r vm_cyan --cleanup");
     script.accept_loss_of({"cyan"});
     await_home(script, seconds(90));
     type(script, "twinsite clone rot twin --to red/copy --yes");
@@ -147,6 +151,12 @@ EventResult move_is_interrupted(Stage& stage) {
         interrupt(script, move_rosa(script), step, "kill -9 $1", "exit -9");
         await_one_disk(script);
     }
+    script.must_not_restart();
+    return script.done();
+}
+
+EventResult guest_is_migrated_in_move(Stage& stage) {
+    Script script(stage);
     interrupt(script, move_rosa(script), "keep Pacemaker",
               "crm_resource -r vm_rosa --move -N rz1-a; crm_resource --wait",
               "stays on its old disk");
@@ -238,8 +248,30 @@ EventResult drain_gives_way(Stage& stage) {
     return script.done();
 }
 
+/// The admin's own node from another one.
+EventResult all_nodes_reboot(Stage& stage) {
+    Script script(stage);
+    const auto before = boots(stage);
+    const std::string maintain = "twinsite maintain --each 'touch /var/tmp/was-here' --reboot";
+    type(script, maintain + " --dry-run | grep Estimate");
+    type(script, maintain + " --yes --wait 180");
+    script.run(admin, "tar -C /root -c .ssh | ssh rz2-b tar -C /root -x");
+    script.run("rz2-b", maintain + " --yes --wait 180 --nodes " + admin, seconds(900));
+    for (const auto& [node, boot] : boots(stage)) {
+        script.must(boot != before.at(node), node + " did not reboot");
+        script.run(node, "test -e /var/tmp/was-here");
+    }
+    await_home(script, seconds(180));
+    script.must_not_restart();
+    return script.done();
+}
+
 TEST_F(Weekly, a_move_is_interrupted) {
-    play({"move-interrupted", "killed at each step, and the guest migrated", move_is_interrupted});
+    play({"move-interrupted", "the command is killed at each step", move_is_interrupted});
+}
+
+TEST_F(Weekly, a_guest_is_migrated_in_a_move) {
+    play({"move-migrated", "the copy gives way", guest_is_migrated_in_move});
 }
 
 TEST_F(Weekly, a_host_dies_in_a_move) {
@@ -256,6 +288,10 @@ TEST_F(Weekly, balance) {
 
 TEST_F(Weekly, a_drain_gives_way) {
     play({"drain-gives-way", "the other copy fails during maintenance", drain_gives_way});
+}
+
+TEST_F(Weekly, all_nodes_reboot) {
+    play({"maintain", "one after the other", all_nodes_reboot});
 }
 
 TEST_F(Weekly, rollback_and_clone) {

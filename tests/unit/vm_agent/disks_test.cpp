@@ -1,4 +1,5 @@
 // A guest that does not run on the disks that its file names.
+#include "agents/vm/own_attributes.hpp"
 #include "tests/unit/vm_agent/agent_fixture.hpp"
 
 #include <algorithm>
@@ -76,6 +77,23 @@ TEST_F(VmDisks, it_starts_only_on_the_disk_that_counts) {
     EXPECT_FALSE(host.did("create"));
     set("CRM_meta_required_disk", "iqn.2026-11.example:red/0");
     EXPECT_EQ(perform("start").code, ExitCode::success);
+}
+
+TEST_F(VmDisks, under_pacemaker_it_asks_the_cib_and_does_not_start_without_an_answer) {
+    environment["PCMK_service"] = "pacemaker-execd";
+    const auto request = [&](const char* action) {
+        return with_own_attributes(*ocf::parse_request(description(), action, environment, clock),
+                                   host, clock);
+    };
+    host.command_output =
+        process::Output{0,
+                        "<primitive><meta_attributes/><meta_attributes><nvpair name='newest_data' "
+                        "value='a&amp;b'/></meta_attributes></primitive>",
+                        ""};
+    EXPECT_EQ(request("start").value().meta("newest_data"), "a&b");
+    host.command_output = process::Output{102, "", "not connected"};
+    EXPECT_FALSE(request("start"));
+    EXPECT_TRUE(request("migrate_from") && request("stop"));
 }
 
 TEST_F(VmDisks, a_merged_snapshot_is_forgotten) {
