@@ -200,13 +200,26 @@ private:
     std::set<std::pair<std::string, std::string>> findings_;
 };
 
+/// On a host that becomes too full, a VM that arrives may push another one out.
+bool pushes_others(const Topology& before, const Topology& next, const Move& move) {
+    const auto were = normal_hosts(before);
+    const auto are = normal_hosts(next);
+    for (std::size_t i = 0; i < were.size(); ++i) {
+        if (were[i] != are[i] && std::ranges::count(move.vms, next.vms[i].name) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
 bool improve(Balance& plan, const Load& load) {
     const double now = imbalance(plan.after, load);
     const Safety safety(plan.after);
     for (Move& move : candidates(plan.after, load, now)) {
         Topology next = after(plan.after, move);
         move.imbalance = imbalance(next, load);
-        if (move.imbalance <= now - least_gain && Safety(next).is_as_good_as(safety)) {
+        if (move.imbalance <= now - least_gain && !pushes_others(plan.after, next, move) &&
+            Safety(next).is_as_good_as(safety)) {
             plan.moves.push_back(std::move(move));
             plan.after = std::move(next);
             return true;

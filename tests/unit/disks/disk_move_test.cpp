@@ -3,6 +3,7 @@
 #include <twinsite/base/vm_attributes.hpp>
 #include <twinsite/site/disk_move.hpp>
 #include <twinsite/site/domain_like.hpp>
+#include <twinsite/site/vm_mark.hpp>
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -82,6 +83,15 @@ TEST_F(MovedDisk, counts_once_its_guest_may_have_written_to_it) {
         move.phase = phase;
         EXPECT_EQ(disk_move_in("rot", to_mark(move)), move);
         EXPECT_NE(to_mark(move).contains(vm_attribute::start_refused), may_start);
+        Xml cib{"cib", {}, {}};
+        cib.ensure("configuration")
+            .ensure("resources")
+            .add({"primitive", {{"id", "vm_rot"}}, {mark_xml("rot", to_mark(move))}});
+        const Finding told = check_marks(topology, cib).at(0);
+        EXPECT_EQ(told.code, "vm-disk-busy");
+        EXPECT_EQ(told.severity, may_start ? Severity::warning : Severity::error);
+        EXPECT_THAT(told.remedy,
+                    ::testing::HasSubstr("twinsite move disk rot:vda --to blue --yes"));
     }
 }
 
