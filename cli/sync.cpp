@@ -16,6 +16,13 @@ namespace twinsite::cli {
 
 namespace {
 
+/// By itself a file always seems to differ: drbdadm drops a resync-after that names another's.
+deploy::Step among_the_others(const deploy::Step& alone) {
+    deploy::Step step = deploy::ask_for_differences(alone.node);
+    step.program.argv.back() = alone.program.argv.back();
+    return step;
+}
+
 class Sync {
 public:
     Sync(const Options& options, const site::Topology& topology)
@@ -77,7 +84,8 @@ private:
             for (const deploy::Rehearsal& each :
                  deploy::rehearsals(said, node, !trim(differences.out).empty(),
                                     [&](const auto& path) { return machines_.file(node, path); })) {
-                const auto output = TRY(machines_.run(each.look));
+                const auto output =
+                    TRY(machines_.run(each.is_new ? each.look : among_the_others(each.look)));
                 TRY(deploy::judge_rehearsal(each, output, steps_));
             }
         }

@@ -34,6 +34,8 @@ EventResult on_thin_pools(Stage& stage) {
     }
     await_home(script, seconds(180));
     await_settled(script, admin);
+    script.run(admin,
+               "! grep 'to be redetected' /lab/state/node/*/var/log/pacemaker/pacemaker.log");
     return script.done();
 }
 
@@ -197,6 +199,10 @@ EventResult vm_changes_site(Stage& stage) {
         return stage.heard_on("cyan").starts_with("rz1") ? stage.missing_counts({"cyan"})
                                                          : "in rz2";
     });
+    // One mirror's options are off: that one is named, and no other.
+    type(script,
+         "drbdsetup disk-options 0 --c-max-rate=11M && twinsite sync --yes | tee /tmp/said");
+    script.run(admin, "grep 'adjust red' /tmp/said && ! grep -v 'rz1-a.* red$' /tmp/said");
     script.run(admin, "twinsite sync && twinsite plan");
     script.must_not_restart();
     return script.done();

@@ -97,6 +97,10 @@ TEST_F(Backups, each_restores_what_the_disk_held) {
     const std::string second = sum("/dev/drbd1");
     EXPECT_THAT(run(backup), HasSubstr("Backup 2 of rot: 18 MiB, of which 4 MiB are new."));
     EXPECT_EQ(run("twinsite backup red --to - 2>/dev/null | md5sum"), second);
+    EXPECT_EQ(run(R"(cd /backups/vm-rot; awk '$1 == "disk" { on = $2 == "vda" } on && NF == 1 {
+        print "blocks/" substr($1,1,2) "/" $1 }' 000002.manifest | xargs cat | md5sum)"),
+              second)
+        << "as the docs say";
     EXPECT_THAT(run("twinsite snapshot create rot monday", 1), HasSubstr("already"));
 
     run(fail_over + " && " + restore + " --backup 1");
