@@ -47,6 +47,22 @@ Result<std::string> ask_libvirt(std::vector<std::string> words, const Deadline& 
                                                  deadline);
 }
 
+/// Lines with them, from the host's ARP table and the guest's agent. (libvirt 9.0 cannot read that
+/// table from newer kernels: "wrong nlmsg len".)
+std::string addresses_of(const std::string& domain, const Deadline& deadline) {
+    const std::string cards = ask_libvirt({"domiflist", "--domain", domain}, deadline).value_or("");
+    const std::string neighbours = read_file("/proc/net/arp").value_or("");
+    std::string found;
+    for (const std::string_view line : lines(neighbours)) {
+        const auto fields = split(line); // address, type, flags, MAC
+        if (fields.size() > 3 && cards.find(fields[3]) != std::string::npos) {
+            found += fields[0] + "\n";
+        }
+    }
+    return found + ask_libvirt({"domifaddr", "--source", "agent", "--domain", domain}, deadline)
+                       .value_or("");
+}
+
 /// Only where the kernel counts the bytes of connections.
 void read_traffic(site::Reading& reading) {
     if (trim(read_file("/proc/sys/net/netfilter/nf_conntrack_acct").value_or("")) != "1") {
@@ -55,13 +71,9 @@ void read_traffic(site::Reading& reading) {
     const SystemClock clock;
     const Deadline deadline = Deadline::after(clock, seconds(20));
     for (const auto& [metric, counter] : site::Reading(reading)) {
-        for (const char* source : {"agent", "arp"}) {
-            if (metric.kind == "network" && !deadline.passed(clock)) {
-                const auto said =
-                    ask_libvirt({"domifaddr", "--source", source, "--domain", metric.name},
-                                deadline.within(clock, seconds(3)));
-                site::read_addresses(reading, metric.name, said.value_or(""));
-            }
+        if (metric.kind == "network" && !deadline.passed(clock)) {
+            site::read_addresses(reading, metric.name,
+                                 addresses_of(metric.name, deadline.within(clock, seconds(3))));
         }
     }
     const auto callers = site::owners_of_addresses(reading);
