@@ -12,9 +12,12 @@ namespace twinsite::cli {
 
 namespace {
 
-constexpr const char* node_lock = "/run/twinsite-command.lock";
 constexpr std::string_view busy = "busy\n";
 constexpr Milliseconds to_answer{30000};
+
+Result<FileDescriptor> lock_beside(const Options& options) {
+    return try_lock_file(options.topology + ".lock");
+}
 
 bool is_held(const Result<FileDescriptor>& lock) {
     return !lock && lock.error().kind == ErrorKind::conflict;
@@ -47,7 +50,7 @@ Result<FileDescriptor> lock_cluster(const Options& options) {
     const auto loaded = config::load_topology(options.topology);
     const bool on_a_node =
         loaded && loaded->topology && loaded->topology->node(own_name()) != nullptr;
-    auto lock = try_lock_file(on_a_node ? node_lock : options.topology + ".lock");
+    auto lock = lock_beside(on_a_node ? Options() : options); // where the others look
     if (is_held(lock)) {
         return fail(busy_on(own_name()));
     }
@@ -59,7 +62,7 @@ Result<FileDescriptor> lock_cluster(const Options& options) {
 }
 
 Exit run_busy() {
-    fmt::print("{}", is_held(try_lock_file(node_lock)) ? busy : "");
+    fmt::print("{}", is_held(lock_beside(Options())) ? busy : "");
     return Exit::fine;
 }
 

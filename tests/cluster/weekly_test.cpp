@@ -191,9 +191,10 @@ EventResult host_dies_in_move(Stage& stage) {
 
 EventResult vm_changes_site(Stage& stage) {
     Script script(stage);
-    script.run("rz2-a", "(umask 077; flock /run/twinsite-command.lock sleep 8) >/dev/null 2>&1 &");
+    script.run("rz2-a",
+               "(umask 077; flock /etc/twinsite/topology.json.lock sleep 8) >/dev/null 2>&1 &");
     must_be_refused(script, "move disk cyan --to red", "on rz2-a");
-    script.run("rz2-a", "flock /run/twinsite-command.lock true");
+    script.run("rz2-a", "flock /etc/twinsite/topology.json.lock true");
     type(script, "twinsite move disk cyan --to red --yes --wait 120");
     script.await(seconds(60), "cyan writes in rz1", [&] {
         return stage.heard_on("cyan").starts_with("rz1") ? stage.missing_counts({"cyan"})
