@@ -23,6 +23,8 @@ public:
     /// ARGV starts the far end, which NAME stands for in messages. VERSION: of twinsite, the same
     /// at both ends. Errors: unreachable, timeout; conflict for another version.
     static Result<Session> open(std::string name, const Words& argv, std::string_view version);
+    Session(const Session&) = delete;
+    Session& operator=(const Session&) = delete;
     Session(Session&&) = default;
     Session& operator=(Session&&) = delete;
     /// As undo(), without telling how that went.

@@ -19,6 +19,7 @@ struct Metric {
     std::string kind;
     std::string name;
     std::string detail{};
+    // NOLINTNEXTLINE(modernize-use-nullptr): clang-tidy 14 takes the 0 of <=> for a pointer
     auto operator<=>(const Metric&) const = default;
 };
 
