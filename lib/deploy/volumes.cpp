@@ -191,6 +191,13 @@ std::vector<Step> joining_steps(const Lun& lun, std::vector<RunningCopy> copies)
     }
     steps.push_back(step(copies.back().node, "wait for the other copy of " + lun.name,
                          {"drbdadm", "wait-connect", lun.name}));
+    // On 8.4 a copy takes its peer's resync rates, which are the defaults until that has its disk.
+    if (!is_nine(lun)) {
+        for (const RunningCopy& copy : copies) {
+            steps.push_back(step(copy.node, "set the resync rates of " + lun.name,
+                                 {"drbdadm", "adjust", lun.name}));
+        }
+    }
     return steps;
 }
 

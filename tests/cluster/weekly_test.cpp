@@ -200,9 +200,9 @@ EventResult vm_changes_site(Stage& stage) {
         return stage.heard_on("cyan").starts_with("rz1") ? stage.missing_counts({"cyan"})
                                                          : "in rz2";
     });
-    // One mirror's options are off: that one is named, and no other.
+    // An option that DRBD does not pass to the peer is off: that copy is named, and no other.
     type(script,
-         "drbdsetup disk-options 0 --c-max-rate=11M && twinsite sync --yes | tee /tmp/said");
+         "drbdsetup disk-options 0 --c-min-rate=11M && twinsite sync --yes | tee /tmp/said");
     script.run(admin, "grep 'adjust red' /tmp/said && ! grep -v 'rz1-a.* red$' /tmp/said");
     script.run(admin, "twinsite sync && twinsite plan");
     script.must_not_restart();

@@ -53,8 +53,10 @@ TEST_F(VolumeCommands, a_disk_joins_a_lun_that_serves_and_leaves_it) {
             "twinsite volume remove red/data --confirm red/data --delete-data --yes > /out; show\n"
             "ls /dev/vg0 /nodes/rz2-a/vg0 | grep -c data; true");
     EXPECT_THAT(said, HasSubstr(with_data));
-    EXPECT_THAT(said, HasSubstr("rz1-a$ drbdmeta rz2-a$ drbdmeta rz1-a$ drbdmeta rz2-a$ drbdmeta "
-                                "rz2-a$ drbdadm rz1-a$ drbdadm rz1-a$ drbdadm"));
+    EXPECT_THAT(
+        said,
+        HasSubstr("rz1-a$ drbdmeta rz2-a$ drbdmeta rz1-a$ drbdmeta rz2-a$ drbdmeta "
+                  "rz2-a$ drbdadm rz1-a$ drbdadm rz2-a$ drbdadm rz1-a$ drbdadm rz1-a$ drbdadm"));
     EXPECT_THAT(said, HasSubstr("rz1-a has 0 1 and promotes 0 1 \n"
                                 "rz2-a has 0 1 and promotes \n"
                                 "0=/dev/drbd0 1=/dev/drbd1\n"

@@ -121,7 +121,8 @@ TEST_F(Volumes, what_drbdmeta_does_not_say_is_not_nothing) {
 TEST_F(Volumes, the_promoted_side_takes_a_volume_last_and_lets_it_go_first) {
     EXPECT_THAT(commands(joining_steps(lun, copies)),
                 ElementsAre("rz2-a$ drbdadm adjust red", "rz1-a$ drbdadm adjust red",
-                            "rz1-a$ drbdadm wait-connect red"));
+                            "rz1-a$ drbdadm wait-connect red", "rz2-a$ drbdadm adjust red",
+                            "rz1-a$ drbdadm adjust red"));
     EXPECT_EQ(joining_steps(lun, copies).front().files.front().path, "/b");
     copies.front().changes.leaving = {5};
     copies.back().changes.leaving = {5};
