@@ -46,8 +46,12 @@ Result<Advice> advice_for(const site::Topology& topology, const BalanceOptions& 
             fmt::format("{:.1f} hours of load are recorded: wait for {}, or lower --min-hours",
                         advice.hours, how.min_hours));
     }
-    advice.plan = site::balance(topology, advice.load, most_moves);
     advice.hints = site::sizing_hints(topology, advice.load, how.min_hours * hour);
+    if (const auto unseen = site::estimate_unseen(topology, advice.load); !unseen.empty()) {
+        advice.hints.push_back(fmt::format(
+            "Never seen running, and counted with the mean load: {}.", join(unseen, ", ")));
+    }
+    advice.plan = site::balance(topology, advice.load, most_moves);
     return advice;
 }
 
@@ -60,7 +64,9 @@ Json to_json(const site::Topology& topology, const Advice& advice) {
               {"moves", Json::array()},
               {"hints", advice.hints}};
     for (const site::HostLoad& host : site::host_loads(topology, advice.load)) {
-        json["hosts"].push_back({{"node", host.node}, {"cpu", host.cpu}, {"memory", host.memory}});
+        json["hosts"].push_back({{"node", host.node},
+                                 {"cpu", host.cpu ? Json(*host.cpu) : Json()},
+                                 {"memory", host.memory ? Json(*host.memory) : Json()}});
     }
     for (const auto& [pair, rate] : advice.load.traffic) {
         json["traffic"].push_back(
@@ -75,8 +81,10 @@ Json to_json(const site::Topology& topology, const Advice& advice) {
     return json;
 }
 
-Cell percent(double now, double then) {
-    const auto text = [](double load) { return fmt::format("{:.0f}%", load * 100); };
+Cell percent(std::optional<double> now, std::optional<double> then) {
+    const auto text = [](auto load) {
+        return load ? fmt::format("{:.0f}%", *load * 100) : "not stated";
+    };
     return {text(now) == text(then) ? text(now) : text(now) + " -> " + text(then)};
 }
 

@@ -6,15 +6,20 @@
 
 #include <twinsite/site/load.hpp>
 
+#include <optional>
 #include <string>
 #include <vector>
 
 namespace twinsite::site {
 
+/// Adds the VMs that LOAD lacks, each of their CPUs as busy as the mean of all others; names them.
+std::vector<std::string> estimate_unseen(const Topology& topology, Load& load);
+
+/// A load is missing unless the topology states the size of all hosts.
 struct HostLoad {
     std::string node;
-    double cpu = 0;    ///< 1: all of its CPUs are busy; 0 where the topology does not state them
-    double memory = 0; ///< 1: all that VMs may use is given to them
+    std::optional<double> cpu;    ///< 1: all of its CPUs are busy
+    std::optional<double> memory; ///< 1: all that VMs may use is given to them
 };
 /// With everything at home.
 std::vector<HostLoad> host_loads(const Topology& topology, const Load& load);

@@ -19,7 +19,7 @@ struct HomeChange {
 /// Errors: invalid_config for names that do not exist; conflict when it would leave its LUN behind.
 Result<HomeChange> move_vm(const Topology& topology, const std::string& vm, const std::string& to,
                            bool with_lun);
-/// A LUN with all its VMs and their other LUNs.
+/// A LUN with all its VMs, their other LUNs, and their groups.
 Result<HomeChange> move_lun(const Topology& topology, const std::string& lun,
                             const std::string& to);
 

@@ -34,6 +34,9 @@ struct Resource {
     [[nodiscard]] double load(const std::string& host, double more = 0) const {
         return offered.at(host) > 0 ? (used.at(host) + more) / offered.at(host) : 0;
     }
+    [[nodiscard]] std::optional<double> known_load(const std::string& host) const {
+        return offered.at(host) > 0 ? std::optional(load(host)) : std::nullopt;
+    }
     [[nodiscard]] double cost(const std::string& host, double more = 0) const {
         const double share = load(host, more);
         return mean_offer > 0 ? share * share * offered.at(host) / mean_offer : 0;
@@ -96,26 +99,6 @@ double cost_of_sites(const Topology& topology, const Load& load) {
     return cost;
 }
 
-/// LUN with its VMs, their other LUNs, and their groups.
-Move with_all_that_belongs(const Topology& topology, const Lun& lun, const std::string& to) {
-    std::set<std::string> luns{lun.name};
-    std::set<std::string> groups;
-    std::set<std::string> vms;
-    for (bool grown = true; std::exchange(grown, false);) {
-        for (const Vm& vm : topology.vms) {
-            const bool belongs =
-                (!vm.group.empty() && groups.contains(vm.group)) ||
-                std::ranges::any_of(vm.luns, [&](auto& each) { return luns.contains(each); });
-            if (belongs && vms.insert(vm.name).second) {
-                luns.insert(vm.luns.begin(), vm.luns.end());
-                groups.insert(vm.group);
-                grown = true;
-            }
-        }
-    }
-    return {{luns.begin(), luns.end()}, {vms.begin(), vms.end()}, to};
-}
-
 /// VMs without a "host" are spread anew when one moves. Those that this would push get one.
 Topology after(const Topology& before, const Move& move) {
     Topology next = move.luns.empty() ? before : with_homes(before, {move.luns, move.vms, move.to});
@@ -161,9 +144,10 @@ std::vector<Move> candidates(const Topology& topology, const Load& load, double 
     }
     for (const Lun& lun : topology.luns) {
         const auto& sites = topology.sites;
-        Move move = with_all_that_belongs(topology, lun,
-                                          lun.home == sites.front() ? sites.back() : sites.front());
-        if (move.luns.front() == lun.name) {
+        const auto change =
+            move_lun(topology, lun.name, lun.home == sites.front() ? sites.back() : sites.front());
+        if (change && change->luns.front() == lun.name) {
+            Move move{change->luns, change->vms, change->to};
             move.imbalance = imbalance(after(topology, move), load);
             moves.push_back(std::move(move));
         }
@@ -230,13 +214,32 @@ bool improve(Balance& plan, const Load& load) {
 
 } // namespace
 
+std::vector<std::string> estimate_unseen(const Topology& topology, Load& load) {
+    const auto cpus_of = [](const Vm& vm) { return std::max(1.0, static_cast<double>(vm.cpus)); };
+    double used = 0;
+    double given = 0;
+    for (const Vm& vm : topology.vms) {
+        used += cpus_used(load, vm);
+        given += load.vms.contains(vm.name) ? cpus_of(vm) : 0;
+    }
+    std::vector<std::string> unseen;
+    for (const Vm& vm : topology.vms) {
+        if (!load.vms.contains(vm.name)) {
+            load.vms[vm.name].cpus = {.seconds = 1,
+                                      .total = cpus_of(vm) * (given > 0 ? used / given : 1)};
+            unseen.push_back(vm.name);
+        }
+    }
+    return unseen;
+}
+
 std::vector<HostLoad> host_loads(const Topology& topology, const Load& load) {
     const Resource cpus = cpus_in(topology, load);
     const Resource memory = memory_in(topology);
     std::vector<HostLoad> all;
     all.reserve(cpus.offered.size());
     for (const auto& [host, offer] : cpus.offered) {
-        all.push_back({host, cpus.load(host), memory.load(host)});
+        all.push_back({host, cpus.known_load(host), memory.known_load(host)});
     }
     return all;
 }

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <set>
+#include <utility>
 
 namespace twinsite::site {
 
@@ -34,23 +35,23 @@ Status check_site(const Topology& topology, const std::string& site) {
     return fail(ErrorKind::invalid_config, no_such("site", site, topology.sites));
 }
 
-/// Everything that hangs together with the LUNs in it, through VMs with several LUNs.
+/// LUNS with their VMs, the other LUNs of those, and the other VMs of their groups.
 HomeChange closure(const Topology& topology, std::set<std::string> luns, const std::string& to) {
+    std::set<std::string> groups;
     std::set<std::string> vms;
-    bool grown = true;
-    while (grown) {
-        grown = false;
+    for (bool grown = true; std::exchange(grown, false);) {
         for (const Vm& vm : topology.vms) {
-            const bool touched = std::any_of(vm.luns.begin(), vm.luns.end(),
-                                             [&](const auto& lun) { return luns.contains(lun); });
-            if (touched && vms.insert(vm.name).second) {
+            const bool belongs =
+                (!vm.group.empty() && groups.contains(vm.group)) ||
+                std::ranges::any_of(vm.luns, [&](auto& each) { return luns.contains(each); });
+            if (belongs && vms.insert(vm.name).second) {
                 luns.insert(vm.luns.begin(), vm.luns.end());
+                groups.insert(vm.group);
                 grown = true;
             }
         }
     }
-    HomeChange change{{luns.begin(), luns.end()}, {vms.begin(), vms.end()}, to};
-    return change;
+    return {{luns.begin(), luns.end()}, {vms.begin(), vms.end()}, to};
 }
 
 } // namespace
@@ -62,7 +63,7 @@ Result<HomeChange> move_vm(const Topology& topology, const std::string& vm, cons
     if (found == nullptr) {
         return fail(ErrorKind::invalid_config, no_such("VM", vm, names_of(topology.vms)));
     }
-    if (with_lun) {
+    if (with_lun && !found->luns.empty()) {
         return closure(topology, {found->luns.begin(), found->luns.end()}, to);
     }
     for (const std::string& name : found->luns) {

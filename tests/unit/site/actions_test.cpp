@@ -42,6 +42,16 @@ TEST(Move, luns_that_share_a_vm_go_together) {
     EXPECT_THAT(change->vms, ElementsAre("blau", "cyan", "rosa", "rot"));
 }
 
+TEST(Move, a_group_is_not_torn_apart_and_no_host_of_the_old_site_stays_preferred) {
+    Topology topology = example_topology();
+    topology.vms[0].group = topology.vms[1].group = "shop";
+    topology.vms[1].luns.clear();
+    topology.vms[1].host = "rz1-b";
+    const Vm moved = with_homes(topology, move_lun(topology, "red", "rz2").value()).vms[1];
+    EXPECT_EQ(moved.home, "rz2");
+    EXPECT_EQ(moved.host, "");
+}
+
 TEST(Move, unknown_names_are_refused) {
     EXPECT_EQ(move_vm(example_topology(), "root", "rz2", true).error().kind,
               ErrorKind::invalid_config);

@@ -110,6 +110,21 @@ TEST(Balance, brings_together_who_talks_much_and_leaves_a_quiet_cluster_alone) {
     EXPECT_EQ(after.luns[0].home, after.luns[1].home);
 }
 
+TEST(Balance, what_is_not_known_is_not_idle) {
+    Topology topology = testing::example_topology();
+    for (Vm& vm : topology.vms) {
+        vm.cpus = vm.name == "cyan" ? 8 : 2;
+    }
+    Load load;
+    load.vms["rot"].cpus = {10, 15};
+    load.vms["rosa"].cpus = {10, 5};
+    EXPECT_THAT(estimate_unseen(topology, load), ElementsAre("blau", "cyan"));
+    EXPECT_EQ(load.vms["cyan"].cpus.mean(), 4);
+    topology.nodes[0].cpus = 0;
+    EXPECT_FALSE(host_loads(topology, load)[0].cpu);
+    EXPECT_TRUE(host_loads(topology, load)[0].memory);
+}
+
 TEST(Balance, cpus_are_admitted_up_to_the_overcommit) {
     Topology topology = testing::example_topology();
     for (Node& node : topology.nodes) {
