@@ -1,4 +1,5 @@
 #include "cli/commands.hpp"
+#include "cli/disks/guests.hpp"
 #include "cli/edited_topology.hpp"
 #include "cli/named_disk.hpp"
 #include "cli/removal.hpp"
@@ -73,14 +74,7 @@ Result<NewVm> vm_from(const site::Topology& topology, const AddVmOptions& add) {
 
 /// Onto the disk, through its target: from any host, wherever the LUN is.
 Status copy_image(const site::Topology& topology, const AddVmOptions& add) {
-    const NamedDisk disk = TRY(find_disk(topology, add.wish.luns.front()));
-    const auto user =
-        std::find_if(topology.vms.begin(), topology.vms.end(),
-                     [&](const site::Vm& vm) { return vm.uses(*disk.lun, *disk.volume); });
-    if (user != topology.vms.end()) {
-        return fail(ErrorKind::conflict, fmt::format("{} lives on {}: an image would overwrite it",
-                                                     user->name, add.wish.luns.front()));
-    }
+    const NamedDisk disk = TRY(find_unused(topology, add.wish.luns.front()));
     const std::string to = disk.lun->converged()
                                ? disk.volume->device
                                : fmt::format("iscsi://{}/{}/{}", disk.lun->address.ip,
