@@ -63,7 +63,8 @@ TEST(RenderSbd, has_the_timeout_that_check_wants) {
     Topology topology = example_topology();
     topology.nodes[0].watchdog = "/dev/watchdog1";
     EXPECT_EQ(render_sbd(topology.nodes[0]), "SBD_PACEMAKER=yes\nSBD_STARTMODE=always\n"
-                                             "SBD_DELAY_START=no\nSBD_WATCHDOG_DEV=/dev/watchdog1\n"
+                                             "SBD_DELAY_START=no\nSBD_SYNC_RESOURCE_STARTUP=yes\n"
+                                             "SBD_WATCHDOG_DEV=/dev/watchdog1\n"
                                              "SBD_WATCHDOG_TIMEOUT=10\n");
 }
 
