@@ -63,10 +63,8 @@ public:
         if (const auto noted = is_addition() ? how_.commit_addition() : Status(); !noted) {
             return report(options_, noted.error(), Exit::findings);
         }
-        // Before their files come, which name them.
-        if (const auto joined = join_volumes(); !joined) {
-            return report(options_, joined.error().in("not finished, run it again"),
-                          Exit::findings);
+        if (const auto ready = prepare_for_files(); !ready) {
+            return report(options_, ready.error().in("not finished, run it again"), Exit::findings);
         }
         const bool new_cluster =
             std::none_of(machines_.reports().begin(), machines_.reports().end(),
@@ -131,7 +129,12 @@ private:
                    : fail(ErrorKind::conflict, "the machines are not ready; nothing was changed");
     }
 
-    /// Running mirrors take the volumes that the topology has more.
+    Status prepare_for_files() {
+        TRY(machines_.take(deploy::sample_cluster_steps(machines_.reports())));
+        return join_volumes();
+    }
+
+    /// Running mirrors take their new volumes, before their files name them.
     Status join_volumes() {
         auto steps = TRY(steps_to_join(machines_, topology_));
         if (!steps.empty()) {
@@ -149,19 +152,22 @@ private:
 
     Status show_plan() {
         const Progress& progress = machines_.progress();
+        const auto show = [&](const std::vector<Step>& steps) {
+            for (const Step& step : steps) {
+                progress.would(step.node, join(step.program.argv, " "));
+            }
+        };
         const auto joining = TRY(steps_to_join(machines_, topology_));
+        show(deploy::sample_cluster_steps(machines_.reports()));
         for (const auto& [node, said] : machines_.reports()) {
             for (const std::string& path : said.differing) {
                 progress.would(node, "write " + path);
             }
         }
-        for (const auto& steps : {deploy::pool_steps(topology_, machines_.reports()), joining,
-                                  deploy::mirror_steps(topology_, machines_.reports(), named_),
-                                  deploy::service_steps(topology_, machines_.reports())}) {
-            for (const Step& step : steps) {
-                progress.would(step.node, join(step.program.argv, " "));
-            }
-        }
+        show(deploy::pool_steps(topology_, machines_.reports()));
+        show(joining);
+        show(deploy::mirror_steps(topology_, machines_.reports(), named_));
+        show(deploy::service_steps(topology_, machines_.reports()));
         progress.would(own_name(), "twinsite apply --yes");
         progress.end("This is what would be done. Add --yes to do it.");
         return {};

@@ -103,10 +103,10 @@ Status forget(Machines& machines, const std::string& node) {
 }
 
 /// It runs nothing any more: its services end there, and the others forget it.
-Status take_out(Machines& machines, const std::string& node, bool online) {
+Status take_out(Machines& machines, const site::Topology& topology, const std::string& node,
+                bool online) {
     if (online) {
-        TRY(machines.take({step(node, "end its part in the cluster",
-                                {"systemctl", "disable", "--now", "pacemaker", "corosync"})}));
+        TRY(machines.take({deploy::leaving_step(topology, node)}));
     }
     return forget(machines, node);
 }
@@ -211,7 +211,7 @@ Exit run_node_remove(const Options& options, const RemoveNodesOptions& remove) {
         if (!remove.yes) {
             continue;
         }
-        if (const auto gone = take_out(machines, name, state->online); !gone) {
+        if (const auto gone = take_out(machines, topology, name, state->online); !gone) {
             return report(options, gone.error().in("not finished, run it again"), Exit::findings);
         }
     }

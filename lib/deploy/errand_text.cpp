@@ -97,7 +97,8 @@ NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(DiskReport, device, size_mib, holds, blank, m
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(MirrorReport, name, copy, promoted, error)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(ReachReport, address, error)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(NodeReport, name, system, versions, time_ms, zone, memory_mib,
-                                   watchdog, cluster_runs, disks, mirrors, reach, differing)
+                                   watchdog, cluster_runs, sample_cluster, cluster,
+                                   qdevice_certificates, disks, mirrors, reach, differing)
 
 std::string to_text(const Errand& errand, std::string_view version) {
     Json json{{"twinsite", version}, {"write", errand.write}};

@@ -1,7 +1,10 @@
 #include "lib/deploy/look.hpp"
 
+#include "lib/deploy/corosync_settings.hpp"
+
 #include <twinsite/base/file.hpp>
 #include <twinsite/base/text.hpp>
+#include <twinsite/deploy/node_files.hpp>
 
 #include <fmt/chrono.h>
 #include <fmt/format.h>
@@ -76,6 +79,23 @@ Status ping(const std::string& address, std::int64_t size, process::CommandRunne
         .map([](const std::string&) {});
 }
 
+void look_at_cluster(NodeReport& report, process::CommandRunner& runner, const Clock& clock) {
+    const auto in_force = runner.run_ok(
+        {.argv = {"corosync-cmapctl", "totem.", "nodelist."}, .input = {}, .environment = {}},
+        Deadline::after(clock, timeout));
+    const Settings settings = in_force ? settings_in_force(*in_force)
+                                       : settings_in(read_file(corosync_file).value_or(""));
+    report.sample_cluster =
+        is_unused_sample(settings, read_file(fmt::format("{}/cib.xml", cib_folder)));
+    if (!report.sample_cluster) {
+        report.cluster_runs = in_force.has_value();
+        report.cluster = printable(cluster_name(settings), 255);
+    }
+    std::error_code error;
+    report.qdevice_certificates =
+        std::filesystem::exists(fmt::format("{}/cert9.db", qdevice_folder), error);
+}
+
 } // namespace
 
 ReachReport look_for(const std::string& address, process::CommandRunner& runner, Clock& clock) {
@@ -129,10 +149,7 @@ NodeReport look(const Questions& questions, process::CommandRunner& runner, Cloc
     std::error_code error;
     report.watchdog = !questions.watchdog.empty() &&
                       std::filesystem::is_character_file(questions.watchdog, error);
-    const auto corosync =
-        runner.run({.argv = {"corosync-cfgtool", "-s"}, .input = {}, .environment = {}},
-                   Deadline::after(clock, timeout));
-    report.cluster_runs = corosync && corosync->ok();
+    look_at_cluster(report, runner, clock);
     for (const std::string& disk : questions.disks) {
         report.disks.push_back(look_at_disk(disk, runner, clock));
     }

@@ -15,7 +15,7 @@ using site::Lun;
 using site::Topology;
 
 constexpr Milliseconds drbd_timeout{60000};
-constexpr Milliseconds service_timeout{120000};
+constexpr Milliseconds service_timeout{300000};
 constexpr Milliseconds fencing_timeout{30000};
 
 /// What a fence agent is asked: the options that it has in the cluster, and no secret.
@@ -175,6 +175,17 @@ Step systemctl(const std::string& node, std::string what, std::vector<std::strin
         node, std::move(what), {.argv = std::move(words), .input = {}, .timeout = service_timeout}};
 }
 
+/// Any of them that stays enabled starts Corosync at the next boot.
+std::vector<std::string> for_cluster_services(const char* verb, const Topology& topology) {
+    std::vector<std::string> words{verb, "--now", "corosync", "pacemaker"};
+    if (topology.policy.isolation == site::Isolation::arbitrated) {
+        words.emplace_back("twinsite-arbiter");
+    } else if (!topology.witness.empty()) {
+        words.emplace_back("corosync-qdevice");
+    }
+    return words;
+}
+
 } // namespace
 
 std::vector<Step> fencing_steps(const Topology& topology, const Reports& reports) {
@@ -288,15 +299,28 @@ Result<std::vector<Step>> growth_steps(const Topology& topology, const Reports& 
     return steps;
 }
 
+std::vector<Step> sample_cluster_steps(const Reports& reports) {
+    std::vector<Step> steps;
+    for (const auto& [name, report] : reports) {
+        if (report.sample_cluster) {
+            steps.push_back(
+                systemctl(name, "stop Debian's sample cluster", {"stop", "corosync", "pacemaker"}));
+            // Its node would stay in the CIB, as a lost one that nothing can fence.
+            steps.push_back({name,
+                             "delete its empty CIB",
+                             {.argv = {"find", cib_folder, "-type", "f", "-delete"}, .input = {}}});
+        }
+    }
+    return steps;
+}
+
+Step leaving_step(const Topology& topology, const std::string& node) {
+    return systemctl(node, "end its part in the cluster",
+                     for_cluster_services("disable", topology));
+}
+
 std::vector<Step> service_steps(const Topology& topology, const Reports& reports) {
     const bool watchdogs = topology.policy.isolation != site::Isolation::keep_home;
-    const bool arbitrated = topology.policy.isolation == site::Isolation::arbitrated;
-    std::vector<std::string> start{"enable", "--now", "corosync", "pacemaker"};
-    if (arbitrated) {
-        start.emplace_back("twinsite-arbiter");
-    } else if (!topology.witness.empty()) {
-        start.emplace_back("corosync-qdevice");
-    }
     std::vector<Step> steps;
     for (const auto& [name, report] : reports) {
         const site::Node* node = topology.node(name);
@@ -310,7 +334,8 @@ std::vector<Step> service_steps(const Topology& topology, const Reports& reports
             // It cannot be started by hand: Corosync brings it.
             steps.push_back(systemctl(name, "let sbd watch the node", {"enable", "sbd"}));
         }
-        steps.push_back(systemctl(name, "start the cluster", start));
+        steps.push_back(
+            systemctl(name, "start the cluster", for_cluster_services("enable", topology)));
     }
     return steps;
 }

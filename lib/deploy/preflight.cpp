@@ -82,6 +82,29 @@ Check check_memory(const Node& node, const NodeReport& report) {
                                  node.memory_mib)};
 }
 
+void check_cluster(const Topology& topology, const Node& node, const NodeReport& report,
+                   std::vector<Check>& checks) {
+    if (report.sample_cluster) {
+        checks.push_back(
+            {node.name, "cluster", Verdict::fine, "Debian's sample, unused: it will be replaced"});
+    } else if (!report.cluster.empty() && report.cluster != topology.cluster) {
+        checks.push_back(
+            {node.name, "cluster", Verdict::error,
+             fmt::format(
+                 "it belongs to the cluster \"{}\", not to \"{}\": correct the topology, or take "
+                 "it out of that cluster (\"pcs cluster destroy\" there)",
+                 report.cluster, topology.cluster)});
+    }
+    if (!topology.witness.empty() && !report.cluster_runs && !report.qdevice_certificates) {
+        checks.push_back(
+            {node.name, "witness", Verdict::error,
+             fmt::format(
+                 "corosync-qdevice has no certificate: copy {} from a node that has it, or make "
+                 "it for all with \"corosync-qdevice-net-certutil -Q -n {} {} NODE...\"",
+                 qdevice_folder, topology.cluster, topology.witness)});
+    }
+}
+
 void check_disk(const std::string& subject, const Node& node, const Volume& volume,
                 const DiskReport& disk, bool named, bool can_be_made, std::vector<Check>& checks) {
     const auto say = [&](Verdict verdict, std::string text) {
@@ -215,6 +238,7 @@ std::vector<Check> preflight(const Topology& topology, const Reports& reports, s
                                               : node.watchdog + " is not there: load its module, "
                                                                 "softdog where there is none"});
         }
+        check_cluster(topology, node, report, checks);
         check_disks(topology, node, report, named, checks);
         check_network(node, report, checks);
     }

@@ -175,7 +175,7 @@ TEST_F(Deploy, nodes_reboot_while_guests_count) {
 EventResult every_year(Stage& stage) {
     Script script(stage);
     type(script, "twinsite drain node rz2-a --yes --wait 300");
-    script.run("rz2-a", "systemctl disable --now pacemaker corosync", seconds(150));
+    script.run("rz2-a", "systemctl disable --now corosync pacemaker", seconds(150));
     script.must(script.lab().order({"replace", "rz2-a"}, seconds(120)), "a new machine");
     type_until_done(script, "node replace rz2-a");
     type(script, "twinsite undrain node rz2-a --yes");

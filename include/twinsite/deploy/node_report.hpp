@@ -68,6 +68,9 @@ struct ReachReport {
     bool operator==(const ReachReport&) const = default;
 };
 
+inline constexpr const char* cib_folder = "/var/lib/pacemaker/cib";
+inline constexpr const char* qdevice_folder = "/etc/corosync/qdevice/net/nssdb";
+
 struct NodeReport {
     std::string name;   ///< as `uname -n` says it
     std::string system; ///< "Debian GNU/Linux 12 (bookworm)"
@@ -77,7 +80,11 @@ struct NodeReport {
     std::string zone;         ///< "CET +0100"
     std::int64_t memory_mib = 0;
     bool watchdog = false;
-    bool cluster_runs = false; ///< Corosync answers
+    bool cluster_runs = false; ///< Corosync answers, and not for the sample cluster
+    /// It has, running or not, the unused cluster of one node that comes with Debian's packages.
+    bool sample_cluster = false;
+    std::string cluster{};             ///< the name of any other that it runs or is configured for
+    bool qdevice_certificates = false; ///< corosync-qdevice does not start without
     std::vector<DiskReport> disks{};
     std::vector<MirrorReport> mirrors{};
     std::vector<ReachReport> reach{};

@@ -35,6 +35,13 @@ std::vector<Step> mirror_steps(const site::Topology& topology, const Reports& re
 Result<std::vector<Step>> growth_steps(const site::Topology& topology, const Reports& reports,
                                        const site::Lun& lun, const site::Volume& volume);
 
+/// Ends the cluster that came with the packages. Before corosync.conf is written: by the old one,
+/// a run that was interrupted knows that this is still to be done.
+std::vector<Step> sample_cluster_steps(const Reports& reports);
+
+/// Stops and disables on NODE what service_steps() has started.
+Step leaving_step(const site::Topology& topology, const std::string& node);
+
 /// What has to run on every node before Pacemaker's configuration can be written.
 std::vector<Step> service_steps(const site::Topology& topology, const Reports& reports);
 

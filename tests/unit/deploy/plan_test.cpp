@@ -165,6 +165,8 @@ TEST_F(Plan, services_are_those_of_the_policy) {
     EXPECT_THAT(commands(service_steps(majority, reports), "rz1-b$"),
                 ElementsAre("rz1-b$ systemctl enable sbd",
                             "rz1-b$ systemctl enable --now corosync pacemaker corosync-qdevice"));
+    EXPECT_THAT(commands({leaving_step(majority, "rz1-b")}),
+                ElementsAre("rz1-b$ systemctl disable --now corosync pacemaker corosync-qdevice"));
     const auto arbitrated =
         testing::topology_from(testing::with_arbitration(testing::example_text()));
     EXPECT_THAT(commands(service_steps(arbitrated, reports)),

@@ -1,3 +1,4 @@
+#include "lib/deploy/corosync_settings.hpp"
 #include "tests/support/topologies.hpp"
 #include "tests/unit/deploy/reports.hpp"
 
@@ -35,6 +36,33 @@ TEST_F(Preflight, has_nothing_to_say_of_machines_as_the_topology_wants_them) {
     EXPECT_EQ(preflight(topology, reports, now_ms, {}).size(), 4U * 5U + 4U);
 }
 
+TEST_F(Preflight, only_qdevice_needs_a_certificate) {
+    topology = testing::topology_from(testing::with_majority(testing::example_text()));
+    reports["rz1-a"].qdevice_certificates = true;
+    EXPECT_THAT(complaints(), HasSubstr("rz1-b witness: corosync-qdevice has no certificate"));
+    EXPECT_THAT(complaints(), Not(HasSubstr("rz1-a witness")));
+    topology = testing::topology_from(testing::with_arbitration(testing::example_text()));
+    EXPECT_THAT(complaints(), Not(HasSubstr("certificate")));
+}
+
+TEST(SampleCluster, is_no_cluster_that_somebody_has_worked_on) {
+    const std::string sample =
+        "totem {\ncluster_name: debian\n}\nnode {\nnodeid: 1\nring0_addr: 127.0.0.1\n}\n";
+    const std::string empty = "<cib><resources/></cib>";
+    EXPECT_TRUE(is_unused_sample(settings_in(sample), empty));
+    EXPECT_TRUE(is_unused_sample(settings_in(sample), fail(ErrorKind::not_found, "")));
+    EXPECT_FALSE(is_unused_sample(settings_in(sample), fail(ErrorKind::permission, "")));
+    for (const std::string cib : {"", "<cib><resources><primitive/></resources></cib>"}) {
+        EXPECT_FALSE(is_unused_sample(settings_in(sample), cib)) << cib;
+    }
+    for (const char* more :
+         {"totem {\ncluster_name: test\n}", "node {\nnodeid: 1\nring0_addr: 192.0.2.1\n}",
+          "node {\nnodeid: 2\nring0_addr: 192.0.2.2\n}"}) {
+        EXPECT_FALSE(is_unused_sample(settings_in(sample + more), empty)) << more;
+    }
+    EXPECT_FALSE(is_unused_sample({}, empty));
+}
+
 TEST_F(Preflight, names_what_is_wrong_and_the_way_on) {
     struct Row {
         std::function<void(Reports&)> damage;
@@ -44,6 +72,8 @@ TEST_F(Preflight, names_what_is_wrong_and_the_way_on) {
              Row{[](Reports& all) { all["rz1-b"].name = "localhost"; },
                  "hostnamectl hostname rz1-b"},
              {[](Reports& all) { all["rz1-b"].versions.erase("libvirt"); }, "install libvirt"},
+             {[](Reports& all) { all["rz1-b"].cluster = "payroll"; },
+              "belongs to the cluster \"payroll\""},
              {[](Reports& all) { all["rz1-b"].time_ms += 90'000; }, "90 s ahead of this host's"},
              {[](Reports& all) { all["rz1-b"].memory_mib = 320; }, "the topology says 640"},
              {[](Reports& all) { all["rz1-b"].reach.front().error = "does not answer over eth1"; },
