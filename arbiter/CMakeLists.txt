@@ -4,4 +4,3 @@ twinsite_library(arbiter_service SOURCES answers.cpp arbiter.cpp plan.cpp server
                  PRIVATE nlohmann_json::nlohmann_json)
 twinsite_program(twinsite_arbiter_program OUTPUT twinsite-arbiter DESTINATION ${CMAKE_INSTALL_LIBEXECDIR}/twinsite
                  SOURCES main.cpp LINK twinsite_arbiter_service twinsite_config)
-install(FILES systemd/twinsite-arbiter.service DESTINATION lib/systemd/system)

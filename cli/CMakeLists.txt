@@ -13,6 +13,11 @@ set_source_files_properties(rehearse.cpp PROPERTIES COMPILE_DEFINITIONS
 install(DIRECTORY ${PROJECT_SOURCE_DIR}/examples DESTINATION ${CMAKE_INSTALL_DOCDIR})
 install(FILES ${PROJECT_SOURCE_DIR}/share/topology.schema.json DESTINATION ${TWINSITE_DATA_DIR})
 install(DIRECTORY ${PROJECT_SOURCE_DIR}/share/monitoring DESTINATION ${TWINSITE_DATA_DIR})
-install(DIRECTORY ${PROJECT_SOURCE_DIR}/share/systemd/ DESTINATION lib/systemd/system)
+install(DIRECTORY ${PROJECT_SOURCE_DIR}/share/systemd/ DESTINATION lib/systemd/system
+        PATTERN 10-sandbox.conf EXCLUDE)
+foreach(service load metrics site-map)
+  install(FILES ${PROJECT_SOURCE_DIR}/share/systemd/10-sandbox.conf
+          DESTINATION lib/systemd/system/twinsite-${service}.service.d)
+endforeach()
 install(FILES ${PROJECT_SOURCE_DIR}/share/completion/twinsite
         DESTINATION ${CMAKE_INSTALL_DATADIR}/bash-completion/completions)

@@ -6,4 +6,3 @@ twinsite_library(
           storage_loss.cpp storage_watch.cpp vm_agent.cpp
   LINK twinsite_ocf twinsite_hypervisor twinsite_log twinsite_process twinsite_xml)
 twinsite_program(agent_vm OUTPUT vm DESTINATION ${TWINSITE_AGENT_DIR} SOURCES main.cpp LINK twinsite_vm_agent)
-install(FILES systemd/50-twinsite-vm.conf DESTINATION lib/systemd/system/pacemaker.service.d)

@@ -87,6 +87,7 @@ def check(arguments):
 
 def up(arguments):
     began = time.monotonic()
+    arguments.empty |= arguments.systemd
     twinsite = programs.program(arguments.build, "twinsite")
     suite = arguments.suite or root.machine_suite()
     nodes.prepare(suite)
@@ -110,6 +111,8 @@ def up(arguments):
     for node in layout.nodes.values():
         files.make_own_disk(node)
         files.write(nodes.suite_file(node), suite + "\n")
+        if arguments.systemd:
+            files.write(STATE / "node" / node.name / "systemd", "")
     network.build(layout, programs.program(arguments.build, "lab-switch"), witness.stations(layout) | bmc.stations(layout))
     pdu.start(layout, programs.program(arguments.build, "pdu-simulator"))
     witness.start(layout)
@@ -328,6 +331,8 @@ def parser():
     command.add_argument("--bare", action="store_true", help="nodes and their cluster, nothing in it")
     command.add_argument("--empty", action="store_true",
                          help="machines with packages and empty disks, for `twinsite deploy` on the first")
+    command.add_argument("--systemd", action="store_true",
+                         help="like --empty, but they boot with systemd and run what Debian's packages enable")
     command.add_argument("--owner", type=int, default=0, help="end the lab when this process ends")
     command.add_argument("--for", dest="seconds", type=int, default=4 * 3600, help="end the lab after so many seconds")
     command.add_argument("--settle", type=int, help="seconds to wait for the resources: 30 for each LUN or node, 180 at least")

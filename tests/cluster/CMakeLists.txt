@@ -22,6 +22,7 @@ twinsite_scenarios(isolation LABEL scenarios TIMEOUT 2400 SOURCES isolation_test
 twinsite_scenarios(arbitrated LABEL scenarios TIMEOUT 2400 SOURCES arbitrated_test.cpp)
 twinsite_scenarios(cold_start LABEL scenarios TIMEOUT 2400 SOURCES cold_start_test.cpp)
 twinsite_scenarios(deploy LABEL scenarios TIMEOUT 5400 SOURCES deploy_test.cpp empty_lab.cpp)
+twinsite_scenarios(systemd LABEL scenarios TIMEOUT 2400 SOURCES systemd_test.cpp empty_lab.cpp)
 twinsite_scenarios(weekly LABEL scenarios TIMEOUT 3000 SOURCES weekly_test.cpp empty_lab.cpp)
 twinsite_scenarios(load LABEL scenarios TIMEOUT 7200 SOURCES load_test.cpp)
 target_compile_definitions(test_cluster_load PRIVATE TWINSITE_LAB_FOLDER="${PROJECT_SOURCE_DIR}/lab")

@@ -2,7 +2,6 @@
 
 #include <twinsite/base/file.hpp>
 #include <twinsite/base/text.hpp>
-#include <twinsite/process/command.hpp>
 
 #include <gtest/gtest.h>
 
@@ -39,13 +38,6 @@ std::optional<std::string> no_node() {
         return std::nullopt;
     }
     return "needs a node of its own with two disks: lab/node-run starts it";
-}
-
-Ran sh(const std::string& line, Milliseconds timeout) {
-    process::SystemCommandRunner runner;
-    const auto output = runner.run({{"bash", "-c", line + " 2>&1"}, {}, {}},
-                                   Deadline::after(SystemClock(), timeout));
-    return output ? Ran{output->exit_code, output->out} : Ran{-1, output.error().message};
 }
 
 Pair::Pair() {

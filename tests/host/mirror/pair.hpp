@@ -2,6 +2,8 @@
 // /dev/drbd1 on /dev/ubdb stands for the other site. The link between them is lo, and can be cut.
 #pragma once
 
+#include "tests/support/shell.hpp"
+
 #include <twinsite/base/deadline.hpp>
 
 #include <gtest/gtest.h>
@@ -14,14 +16,6 @@ namespace twinsite::testing {
 
 /// Why the tests cannot run here; they need a node of their own (lab/node-run).
 std::optional<std::string> no_node();
-
-struct Ran {
-    int code = -1;
-    std::string out; ///< stdout and stderr
-};
-
-/// A line of shell, bounded.
-Ran sh(const std::string& line, Milliseconds timeout = Milliseconds(60000));
 
 class Pair {
 public:

@@ -1,0 +1,103 @@
+// Our units and drop-ins among those of Debian, all installed together.
+#include "tests/support/shell.hpp"
+
+#include <twinsite/base/text.hpp>
+
+#include <fmt/format.h>
+#include <gtest/gtest.h>
+
+#include <filesystem>
+
+namespace twinsite::testing {
+namespace {
+
+constexpr std::chrono::seconds timeout{240};
+
+/// Every line has to succeed.
+std::string type(const std::string& lines) {
+    const Ran ran = sh(fmt::format("(set -e; {}\n)", lines), timeout);
+    EXPECT_EQ(ran.code, 0) << lines << "\n" << ran.out << sh("journalctl -n 30").out;
+    return ran.out;
+}
+
+void await(const std::string& line) {
+    type(fmt::format("until {}; do sleep 0.5; done", line));
+}
+
+std::int64_t time_of(const std::string& unit, const char* change) {
+    return std::stoll("0" +
+                      type(fmt::format("systemctl show -P {}TimestampMonotonic {}", change, unit)));
+}
+
+class Units : public ::testing::Test {
+protected:
+    void SetUp() override {
+        if (!std::filesystem::exists("/lab/own/systemd")) {
+            GTEST_SKIP() << "needs a node of its own: lab/node-run --systemd starts it";
+        }
+        type("hostname rz1-a; install -D lab-topology.json /etc/twinsite/topology.json");
+        await("crm_mon -1");
+    }
+};
+
+TEST_F(Units, are_valid) {
+    EXPECT_EQ(
+        type("cd /lib/systemd/system; systemd-analyze verify --man=no twinsite-*.{service,timer} "
+             "{pacemaker,corosync-qdevice,libvirt-guests}.service"),
+        "");
+}
+
+TEST_F(Units, the_timers_write_their_files_from_inside_the_sandbox) {
+    type(R"(mkdir -p /var/lib/prometheus/node-exporter
+            systemctl start twinsite-load twinsite-metrics twinsite-site-map
+            systemctl start twinsite-load
+            grep ^ha_cluster_twinsite_ /var/lib/prometheus/node-exporter/twinsite.prom
+            grep rz1-a /run/twinsite-site-map/index.html
+            grep ^hour /var/lib/twinsite/load/*)");
+    EXPECT_EQ(type("systemctl show -P ProtectSystem twinsite-load"), "strict\n");
+    type("hostname stranger; ! systemctl start twinsite-load");
+}
+
+/// In one transaction, as at a shutdown.
+TEST_F(Units, guests_targets_and_disks_are_left_alone_until_pacemaker_has_stopped) {
+    const std::string others = "libvirt-guests rtslib-fb-targetctl tgt blk-availability";
+    type(fmt::format("systemd-run --wait -p Conflicts='{0}.service' -p After='{0}.service' true",
+                     join(split("pacemaker " + others), ".service ")));
+    const auto stopped = time_of("pacemaker", "InactiveEnter");
+    ASSERT_GT(stopped, 0);
+    for (const std::string& unit : split(others)) {
+        EXPECT_GE(time_of(unit, "ActiveExit"), stopped) << unit;
+    }
+}
+
+using Majority = Units;
+
+/// By the steps of docs/admin/isolation.md. This node is the witness too, and has most votes.
+TEST_F(Majority, the_witness_is_reached_and_pacemaker_can_be_stopped) {
+    type(R"(systemctl stop corosync pacemaker
+            rm /var/lib/pacemaker/cib/*
+            for each in 1.11 2.11 1.9; do ip address add 10.77.$each/32 dev lo; done
+            jq '.policy.isolation = "majority" | .witness.address = "10.77.1.9"
+                | .nodes[].watchdog = "/dev/watchdog1"' lab-topology.json >/etc/twinsite/topology.json
+            twinsite render --format corosync >/etc/corosync/corosync.conf
+            twinsite render --format sbd >/etc/default/sbd
+            corosync-keygen)");
+    type(R"(mkdir -p ~/.ssh /run/sshd
+            ssh-keygen -t ed25519 -N '' -f ~/.ssh/id_ed25519
+            cp ~/.ssh/id_ed25519.pub ~/.ssh/authorized_keys
+            printf 'StrictHostKeyChecking no\nKexAlgorithms curve25519-sha256\n' >~/.ssh/config
+            systemd-run /usr/sbin/sshd -D -o UsePAM=no -h ~/.ssh/id_ed25519)");
+    await("ssh 10.77.1.9 true");
+    type("corosync-qdevice-net-certutil -Q -n metro 10.77.1.9 10.77.1.11");
+    type(R"(systemctl unmask corosync-qnetd
+            systemctl enable sbd corosync-qdevice
+            systemctl start corosync-qnetd pacemaker)");
+    await("corosync-qdevice-tool -sv | grep 'TLS active:.*Yes'");
+    type("corosync-quorumtool -v 9");
+    await("journalctl -u sbd | grep 'Servant pcmk is healthy'");
+    // Twice the watchdog's time: a reset would be the end of this program.
+    type("systemctl stop pacemaker; sleep 20; systemctl is-active sbd");
+}
+
+} // namespace
+} // namespace twinsite::testing
