@@ -53,11 +53,12 @@ Reply Arbiter::about_host(std::string_view question, const std::string& host) {
     if (question == question::copies) {
         return {Proof::given, 0, copies_beside(host)};
     }
-    if (!has_lease() || !trouble_.empty()) {
+    if (!has_lease() || !witness_error_.empty()) {
         const bool enough = members_.size() >= plan_.hosts.quorum() && !members_.contains(host);
         return question == question::condemn && enough
                    ? Reply{Proof::given, 0, "these hosts are quorate without the witness"}
-                   : Reply{Proof::refused, 0, fmt::format("the witness is needed: {}", trouble_)};
+                   : Reply{Proof::refused, 0,
+                           fmt::format("the witness is needed: {}", witness_error_)};
     }
     if (question == question::contained) {
         return reply(is_contained(plan_.hosts, here, seen_, host));
@@ -81,8 +82,8 @@ Reply Arbiter::about_host(std::string_view question, const std::string& host) {
 
 /// A LUN whose copies have lost each other: whether the one here is written alone.
 Reply Arbiter::about_lun(std::string_view question, const Parted& parted) {
-    if (!has_lease() || !trouble_.empty()) {
-        return {Proof::not_yet, 0, fmt::format("the witness does not answer: {}", trouble_)};
+    if (!has_lease() || !witness_error_.empty()) {
+        return {Proof::not_yet, 0, fmt::format("the witness does not answer: {}", witness_error_)};
     }
     if (question == question::go_on) {
         return done(may_go_on(standing(), decision_, parted, plan_.notice),
@@ -146,8 +147,8 @@ std::string Arbiter::state_text() const {
                         {"stopped_ms", plan_.stopped.count()},
                         {"quorate", adapters_.device.quorate()},
                         {"vote", !is_deciding() && decision_.vote == Vote::yes && has_lease()},
-                        {"reason", trouble_.empty() ? reason_ : trouble_},
-                        {"witness", trouble_.empty()},
+                        {"reason", witness_error_.empty() ? reason_ : witness_error_},
+                        {"witness", witness_error_.empty()},
                         {"hosts", std::move(hosts)},
                         {"written_alone", std::move(solos)}};
     return state.dump(-1, ' ', false, json::error_handler_t::replace);

@@ -140,15 +140,15 @@ void Arbiter::turn() {
                                           deadline);
     }
     if (!answer) {
-        if (trouble_ != answer.error().message) {
+        if (witness_error_ != answer.error().message) {
             log::warning("the witness: {}", answer.error().message);
         }
-        trouble_ = answer.error().message;
+        witness_error_ = answer.error().message;
         return;
     }
-    if (!trouble_.empty()) {
+    if (!witness_error_.empty()) {
         log::notice("the witness answers");
-        trouble_.clear();
+        witness_error_.clear();
     }
     asked_ = sent;
     take(*answer);

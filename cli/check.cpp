@@ -1,13 +1,9 @@
 #include "cli/commands.hpp"
-#include "cli/corosync_files.hpp"
-#include "cli/fencing_secrets.hpp"
-#include "cli/initiator_sessions.hpp"
 #include "cli/json.hpp"
 #include "cli/live.hpp"
+#include "cli/local_checks.hpp"
 #include "cli/local_node.hpp"
-#include "cli/mirror_options.hpp"
 #include "cli/node_comparison.hpp"
-#include "cli/sbd_options.hpp"
 
 #include <twinsite/base/file.hpp>
 #include <twinsite/cluster/configuration.hpp>

@@ -1,4 +1,3 @@
-#include "cli/arbiter_state.hpp"
 #include "cli/commands.hpp"
 #include "cli/json.hpp"
 #include "cli/live.hpp"

@@ -53,11 +53,10 @@ int finish(const Outcome& outcome, const Environment& environment) {
     return static_cast<int>(outcome.code);
 }
 
-/// Only under Pacemaker, whose daemons set PCMK_service, and never at the cost of bad news.
+/// Never at the cost of bad news.
 void call_the_roll(const Request& request, const Outcome& outcome, const Clock& clock) {
     constexpr Milliseconds timeout{3000};
-    if (request.action != "monitor" || request.probe ||
-        !request.environment.contains("PCMK_service")) {
+    if (request.action != "monitor" || request.probe || !request.is_from_pacemaker()) {
         return;
     }
     process::SystemCommandRunner runner;

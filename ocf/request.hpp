@@ -61,6 +61,8 @@ struct Request {
     [[nodiscard]] std::string_view meta(std::string_view name) const;
     /// This node's name in the cluster; the host name outside one.
     [[nodiscard]] std::string node() const;
+    /// Not run by hand. Pacemaker's programs set PCMK_service (crm_log_preinit, 2.1.5 to 3.0.2).
+    [[nodiscard]] bool is_from_pacemaker() const { return environment.contains("PCMK_service"); }
     [[nodiscard]] NotifyList notify_list(std::string_view name) const;
 };
 

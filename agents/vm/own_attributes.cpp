@@ -39,8 +39,7 @@ Status read_into(ocf::Request& request, process::CommandRunner& runner, const De
 Result<ocf::Request> with_own_attributes(ocf::Request request, process::CommandRunner& runner,
                                          Clock& clock) {
     const bool starts = request.action == "start";
-    if (!request.environment.contains("PCMK_service") ||
-        !(starts || request.action.starts_with("migrate_"))) {
+    if (!request.is_from_pacemaker() || !(starts || request.action.starts_with("migrate_"))) {
         return request;
     }
     const Deadline deadline =

@@ -2,10 +2,10 @@ twinsite_library(
   site
   SOURCES
     change/addition.cpp change/balance.cpp change/difference.cpp change/disk_move.cpp change/domain_like.cpp change/drain.cpp change/go_live.cpp change/interruption.cpp change/maintenance.cpp
-    change/merge.cpp change/move.cpp change/new_nodes.cpp change/ownership.cpp change/removal.cpp change/resolve.cpp change/conflicts.cpp
-    check/bans.cpp check/capacity.cpp check/configuration.cpp check/constraints.cpp
+    change/merge.cpp change/move.cpp change/new_nodes.cpp change/ownership.cpp change/removal.cpp change/resolve.cpp
+    check/capacity.cpp check/configuration.cpp check/constraints.cpp
     check/corosync.cpp check/domain.cpp check/drbd_9.cpp check/identities.cpp check/placement.cpp check/power.cpp
-    check/quorum.cpp check/sbd.cpp check/state.cpp check/votes.cpp check/waiting.cpp
+    check/isolation.cpp check/state.cpp check/votes.cpp check/waiting.cpp
     importing/agent_parameters.cpp importing/bmcs.cpp importing/bonds.cpp importing/companions.cpp importing/constraints.cpp importing/corosync_addresses.cpp importing/corosync_import.cpp importing/drbd_files.cpp
     importing/drbd_grammar.cpp importing/drbd_options.cpp importing/exported_units.cpp importing/fencing_levels.cpp importing/homes.cpp
     importing/import_cib.cpp importing/last_places.cpp importing/leftovers.cpp importing/lun_mirror.cpp importing/lun_services.cpp

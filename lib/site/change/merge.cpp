@@ -1,6 +1,4 @@
-#include "lib/site/change/conflicts.hpp"
 #include "lib/site/change/ownership.hpp"
-#include "lib/site/change/plain_set.hpp"
 #include "lib/site/model/option_names.hpp"
 #include "lib/site/model/stated_names.hpp"
 

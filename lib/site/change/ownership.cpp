@@ -1,8 +1,44 @@
 #include "lib/site/change/ownership.hpp"
 
+#include "lib/site/model/inventory.hpp"
+
+#include <twinsite/base/text.hpp>
 #include <twinsite/site/ids.hpp>
 
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <string_view>
+#include <unordered_map>
+
 namespace twinsite::site {
+
+namespace {
+
+/// What only one resource may have in hand: "domain /etc/x.xml"; "" for other kinds.
+std::string work_of(const Item& item) {
+    std::string_view what;
+    std::string_view name;
+    if (item.is_vm()) {
+        what = "the domain";
+        name = "config";
+    } else if (item.is_mirror()) {
+        what = "the mirror";
+        name = "drbd_resource";
+    } else if (item.is_target()) {
+        what = "the target";
+        name = "iqn";
+    } else if (item.is_address()) {
+        what = "the address";
+        name = "ip";
+    } else {
+        return {};
+    }
+    const std::string value = item.parameter(name);
+    return value.empty() ? std::string{} : fmt::format("{} {}", what, value);
+}
+
+} // namespace
 
 std::unordered_set<std::string> owned_resources(const Xml& configuration) {
     std::unordered_set<std::string> owned;
@@ -18,6 +54,51 @@ std::unordered_set<std::string> owned_resources(const Xml& configuration) {
 
 bool is_owned(const std::unordered_set<std::string>& owned, const Item& item) {
     return owned.contains(item.id) || owned.contains(item.group) || owned.contains(item.clone);
+}
+
+Status check_conflicts(const Xml& live, const Xml& wanted,
+                       const std::unordered_set<std::string>& owned) {
+    std::unordered_map<std::string, std::string> ours;
+    const Inventory inventory(wanted);
+    for (const Item& item : inventory.items()) {
+        ours.emplace(work_of(item), item.id);
+    }
+    ours.erase("");
+    const Inventory there(live);
+    for (const Item& item : there.items()) {
+        if (is_owned(owned, item)) {
+            continue;
+        }
+        const auto other = ours.find(work_of(item));
+        if (other != ours.end()) {
+            return fail(ErrorKind::conflict,
+                        fmt::format("the cluster's resource \"{}\" runs {} already, as twinsite's "
+                                    "{} would; remove it first (docs/admin/migration.md)",
+                                    printable(item.id), printable(other->first, 120),
+                                    other->second));
+        }
+    }
+    return {};
+}
+
+Status check_level_conflicts(const Xml& live, const Xml& wanted) {
+    for (const Xml& theirs : live.children) {
+        const auto meets = [&](const Xml& ours) {
+            return ours.get("target") == theirs.get("target") &&
+                   ours.get("index") == theirs.get("index");
+        };
+        if (!is_rendered_constraint(theirs.get("id")) &&
+            std::any_of(wanted.children.begin(), wanted.children.end(), meets)) {
+            return fail(
+                ErrorKind::conflict,
+                fmt::format("the cluster has the fencing level \"{}\" with the index {} for "
+                            "{}, as twinsite: Pacemaker would ask for the devices of both; "
+                            "remove it or give it an index above {}",
+                            theirs.get("id"), theirs.get("index"), theirs.get("target"),
+                            last_fencing_level));
+        }
+    }
+    return {};
 }
 
 } // namespace twinsite::site

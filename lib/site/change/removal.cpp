@@ -1,4 +1,4 @@
-#include "lib/site/change/plain_set.hpp"
+#include "lib/site/change/ownership.hpp"
 #include "lib/site/model/inventory.hpp"
 
 #include <twinsite/site/removal.hpp>
