@@ -57,6 +57,7 @@ void Machines::look(Scope scope) {
         }
         if (scope != Scope::everything) {
             questions.addresses.clear();
+            questions.hypervisors.clear();
         }
         questions.files = files_.at(node.name);
         errands[node.name] = {.write = {}, .run = {}, .look = std::move(questions)};
@@ -98,6 +99,7 @@ Status Machines::write_files() {
         // Now DRBD can say what its copies are.
         errand.look = deploy::questions_for(topology_, *topology_.node(node));
         errand.look->addresses.clear();
+        errand.look->hypervisors.clear();
         if (!errand.write.empty()) {
             progress_.doing(node, fmt::format("write {} file{}", errand.write.size(),
                                               errand.write.size() == 1 ? "" : "s"));

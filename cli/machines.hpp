@@ -28,7 +28,7 @@ public:
     /// to be copied is not here.
     Status collect_files();
 
-    /// Each includes those before it. The last pings every address of every other node.
+    /// Each includes those before it. The last tries every address and libvirt of the other nodes.
     enum class Scope { files, storage, everything };
     /// Ask every node at the same time. Those that did not answer are in silent() afterwards.
     void look(Scope scope);

@@ -1,5 +1,6 @@
 #include "agents/vm/settings.hpp"
 
+#include <twinsite/base/migration_route.hpp>
 #include <twinsite/base/text.hpp>
 #include <twinsite/log/log.hpp>
 
@@ -139,10 +140,8 @@ Status check(const Settings& settings) {
     return {};
 }
 
-std::string on_migration_network(const Settings& settings, std::string_view node) {
-    const auto dot = std::min(node.find('.'), node.size());
-    return fmt::format("{}{}{}", node.substr(0, dot), settings.migration.network_suffix,
-                       node.substr(dot));
+MigrationRoute route_of(const MigrationSettings& migration) {
+    return {migration.transport, migration.user, migration.network_suffix};
 }
 
 std::string fill_in(std::string text, std::string_view node) {
@@ -259,9 +258,7 @@ Result<std::string> daemon_uri_for(const Settings& settings, std::string_view no
         settings.hypervisor.substr(0, settings.hypervisor.find_first_of("+:"));
     const auto path =
         std::min(settings.hypervisor.find('/', scheme_end + 3), settings.hypervisor.size());
-    return fmt::format("{}{}{}://{}{}{}{}", scheme, migration.transport.empty() ? "" : "+",
-                       migration.transport, migration.user, migration.user.empty() ? "" : "@",
-                       on_migration_network(settings, node), settings.hypervisor.substr(path));
+    return route_of(migration).uri(scheme, node, settings.hypervisor.substr(path));
 }
 
 std::string memory_uri_for(const Settings& settings, std::string_view node) {
@@ -272,7 +269,7 @@ std::string memory_uri_for(const Settings& settings, std::string_view node) {
     if (migration.network_suffix.empty() && migration.port == 0) {
         return {};
     }
-    const std::string host = on_migration_network(settings, node);
+    const std::string host = route_of(migration).host(node);
     return migration.port == 0 ? "tcp://" + host : fmt::format("tcp://{}:{}", host, migration.port);
 }
 

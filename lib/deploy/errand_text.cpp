@@ -92,13 +92,15 @@ NLOHMANN_JSON_SERIALIZE_ENUM(Copy, {{Copy::unknown, "unknown"},
 NLOHMANN_JSON_SERIALIZE_ENUM(Promoted, {{Promoted::no, "no"},
                                         {Promoted::partly, "partly"},
                                         {Promoted::yes, "yes"}})
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Questions, disks, mirrors, addresses, files, watchdog)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Questions, disks, mirrors, addresses, files, watchdog,
+                                   hypervisors)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(DiskReport, device, size_mib, holds, blank, missing, error)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(MirrorReport, name, copy, promoted, error)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(ReachReport, address, error)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(NodeReport, name, system, versions, time_ms, zone, memory_mib,
                                    watchdog, cluster_runs, sample_cluster, cluster,
-                                   qdevice_certificates, disks, mirrors, reach, differing)
+                                   qdevice_certificates, disks, mirrors, reach, migration_error,
+                                   differing)
 
 std::string to_text(const Errand& errand, std::string_view version) {
     Json json{{"twinsite", version}, {"write", errand.write}};

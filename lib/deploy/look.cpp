@@ -96,6 +96,22 @@ void look_at_cluster(NodeReport& report, process::CommandRunner& runner, const C
         std::filesystem::exists(fmt::format("{}/cert9.db", qdevice_folder), error);
 }
 
+std::string try_hypervisors(const std::vector<std::string>& uris, process::CommandRunner& runner,
+                            const Clock& clock) {
+    for (const std::string& uri : uris) {
+        // no_tty: the daemon has no terminal on which ssh could ask, and no agent with keys.
+        const auto said = runner.run({.argv = {"virsh", "--connect", uri + "?no_tty=1", "hostname"},
+                                      .input = {},
+                                      .environment = {{"SSH_AUTH_SOCK", ""}}},
+                                     Deadline::after(clock, timeout));
+        if (!said || !said->ok()) {
+            return fmt::format("{}: {}", uri,
+                               printable(said ? said->error_text() : said.error().message, 200));
+        }
+    }
+    return {};
+}
+
 } // namespace
 
 ReachReport look_for(const std::string& address, process::CommandRunner& runner, Clock& clock) {
@@ -159,6 +175,7 @@ NodeReport look(const Questions& questions, process::CommandRunner& runner, Cloc
     for (const std::string& address : questions.addresses) {
         report.reach.push_back(look_for(address, runner, clock));
     }
+    report.migration_error = try_hypervisors(questions.hypervisors, runner, clock);
     for (const NodeFile& file : questions.files) {
         if (!same_content(file)) {
             report.differing.push_back(file.path);

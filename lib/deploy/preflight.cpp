@@ -1,5 +1,6 @@
 #include "lib/deploy/disks.hpp"
 
+#include <twinsite/base/migration_route.hpp>
 #include <twinsite/base/text.hpp>
 #include <twinsite/deploy/preflight.hpp>
 
@@ -177,6 +178,12 @@ void check_network(const Node& node, const NodeReport& report, std::vector<Check
         checks.push_back({node.name, "network", Verdict::fine,
                           fmt::format("{} addresses of other nodes answer", reached)});
     }
+    if (!report.migration_error.empty()) {
+        checks.push_back({node.name, "migration", Verdict::warning,
+                          fmt::format("its VMs would be restarted instead of migrated (\"Live "
+                                      "migration\" in planning.md): {}",
+                                      report.migration_error)});
+    }
 }
 
 /// Those of the peers on each path of NODE's mirrors.
@@ -205,8 +212,13 @@ Questions questions_for(const Topology& topology, const Node& node) {
         const auto devices = disks_on(lun, node.name);
         questions.disks.insert(questions.disks.end(), devices.begin(), devices.end());
     }
+    const site::Migration& migration = topology.migration;
+    const MigrationRoute route{migration.transport, migration.user, migration.network_suffix};
     for (const Node& other : topology.nodes) {
         if (other.name != node.name) {
+            if (node.compute && other.compute) {
+                questions.hypervisors.push_back(route.uri("qemu", other.name, "/system"));
+            }
             const auto addresses = other.addresses();
             questions.addresses.insert(questions.addresses.end(), addresses.begin(),
                                        addresses.end());
@@ -232,11 +244,13 @@ std::vector<Check> preflight(const Topology& topology, const Reports& reports, s
             checks.push_back(check_memory(node, report));
         }
         if (!node.watchdog.empty()) {
-            checks.push_back({node.name, "watchdog",
-                              report.watchdog ? Verdict::fine : Verdict::error,
-                              report.watchdog ? node.watchdog
-                                              : node.watchdog + " is not there: load its module, "
-                                                                "softdog where there is none"});
+            checks.push_back(
+                {node.name, "watchdog", report.watchdog ? Verdict::fine : Verdict::error,
+                 report.watchdog
+                     ? node.watchdog
+                     : node.watchdog +
+                           " is not there: put its module into /etc/modules and load it, "
+                           "softdog where there is none"});
         }
         check_cluster(topology, node, report, checks);
         check_disks(topology, node, report, named, checks);

@@ -26,7 +26,8 @@ EventResult deployed(Stage& stage) {
         await_change(script, node, "grep -o node1 /var/lib/pacemaker/cib/cib.xml", "",
                      node + " runs the sample cluster");
     }
-    type(script, "twinsite deploy --yes");
+    type(script, "twinsite deploy --yes >/tmp/said; code=$?; cat /tmp/said; exit $code");
+    script.run(admin, "! grep 'instead of migrated' /tmp/said");
     script.run(admin, "cibadmin -Q >/tmp/cib && ! grep node1 /tmp/cib");
     install_guests(script);
     await_home(script, seconds(180));

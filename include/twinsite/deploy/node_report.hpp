@@ -19,11 +19,12 @@ struct NodeFile {
 
 /// What is looked at.
 struct Questions {
-    std::vector<std::string> disks;     ///< backing devices of mirrors
-    std::vector<std::string> mirrors;   ///< DRBD resources
-    std::vector<std::string> addresses; ///< of the other nodes, on every network
-    std::vector<NodeFile> files;        ///< is each there, with this content?
-    std::string watchdog;               ///< a device; "" for none
+    std::vector<std::string> disks;         ///< backing devices of mirrors
+    std::vector<std::string> mirrors;       ///< DRBD resources
+    std::vector<std::string> addresses;     ///< of the other nodes, on every network
+    std::vector<NodeFile> files;            ///< is each there, with this content?
+    std::string watchdog;                   ///< a device; "" for none
+    std::vector<std::string> hypervisors{}; ///< URIs of those that its guests may migrate to
     bool operator==(const Questions&) const = default;
 };
 
@@ -88,6 +89,7 @@ struct NodeReport {
     std::vector<DiskReport> disks{};
     std::vector<MirrorReport> mirrors{};
     std::vector<ReachReport> reach{};
+    std::string migration_error{}; ///< of the first of the hypervisors that it cannot connect to
     std::vector<std::string>
         differing{}; ///< paths of files that are missing, or say something else
     bool operator==(const NodeReport&) const = default;

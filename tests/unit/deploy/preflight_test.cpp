@@ -1,6 +1,9 @@
 #include "lib/deploy/corosync_settings.hpp"
+#include "lib/deploy/look.hpp"
+#include "tests/support/fake_clock.hpp"
 #include "tests/support/topologies.hpp"
 #include "tests/unit/deploy/reports.hpp"
+#include "tests/unit/deploy/scripted_runner.hpp"
 
 #include <fmt/format.h>
 #include <gmock/gmock.h>
@@ -34,6 +37,21 @@ TEST_F(Preflight, has_nothing_to_say_of_machines_as_the_topology_wants_them) {
     EXPECT_EQ(complaints(), "");
     // A line for the system, the name, the clock, the memory and the network, and for each disk.
     EXPECT_EQ(preflight(topology, reports, now_ms, {}).size(), 4U * 5U + 4U);
+}
+
+TEST_F(Preflight, tries_the_way_of_migrations_between_compute_hosts) {
+    topology.migration = {.transport = "ssh", .user = "root", .network_suffix = "-mig"};
+    topology.nodes[1].compute = false;
+    EXPECT_TRUE(questions_for(topology, topology.nodes[1]).hypervisors.empty());
+    Questions questions;
+    questions.hypervisors = questions_for(topology, topology.nodes[0]).hypervisors;
+    ScriptedRunner runner;
+    testing::FakeClock clock;
+    runner.answers["virsh"] = {1, "", "error: Host key verification failed.\n"};
+    reports["rz1-a"].migration_error = look(questions, runner, clock).migration_error;
+    EXPECT_THAT(complaints(), HasSubstr("qemu+ssh://root@rz2-a-mig/system: error: Host key"));
+    runner.answers["virsh"].exit_code = 0;
+    EXPECT_EQ(look(questions, runner, clock).migration_error, "");
 }
 
 TEST_F(Preflight, only_qdevice_needs_a_certificate) {
