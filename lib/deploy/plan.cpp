@@ -305,6 +305,12 @@ std::vector<Step> sample_cluster_steps(const Reports& reports) {
         if (report.sample_cluster) {
             steps.push_back(
                 systemctl(name, "stop Debian's sample cluster", {"stop", "corosync", "pacemaker"}));
+            // Nobody has looked at the older CIBs there: they may be of an earlier cluster.
+            const std::string kept = fmt::format("{}.before-twinsite", cib_folder);
+            steps.push_back(
+                {name,
+                 "keep its CIBs in " + kept,
+                 {.argv = {"cp", "-aT", "--backup=numbered", cib_folder, kept}, .input = {}}});
             // Its node would stay in the CIB, as a lost one that nothing can fence.
             steps.push_back({name,
                              "delete its empty CIB",

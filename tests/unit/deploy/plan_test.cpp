@@ -157,6 +157,13 @@ TEST_F(Plan, each_node_asks_the_bmcs_of_the_others) {
         ElementsAre("rz1-a$ fence_ipmilan", "rz2-a$ fence_ipmilan", "rz2-b$ fence_ipmilan"));
 }
 
+TEST_F(Plan, the_sample_clusters_files_are_kept_before_they_are_deleted) {
+    reports["rz1-b"].sample_cluster = true;
+    EXPECT_THAT(commands(sample_cluster_steps(reports)),
+                ElementsAre(HasSubstr("rz1-b$ systemctl stop"), HasSubstr("cib.before-twinsite"),
+                            HasSubstr("-delete")));
+}
+
 TEST_F(Plan, services_are_those_of_the_policy) {
     EXPECT_THAT(commands(service_steps(topology, reports), "rz1-a$"),
                 ElementsAre("rz1-a$ systemctl disable drbd",
