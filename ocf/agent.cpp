@@ -1,5 +1,6 @@
 #include "ocf/agent.hpp"
 
+#include "ocf/cib_comparison.hpp"
 #include "ocf/last_parameters.hpp"
 #include "ocf/roll_call.hpp"
 
@@ -64,8 +65,17 @@ void call_the_roll(const Request& request, const Outcome& outcome, const Clock& 
     call.answer(request.resource());
     using enum ExitCode;
     constexpr std::array running{success, running_promoted, degraded, degraded_promoted};
-    if (std::ranges::count(running, outcome.code) > 0 && request.deadline.left(clock) > timeout) {
-        static_cast<void>(call.take(Deadline::after(clock, timeout))); // the next one is due soon
+    const auto has_time = [&] {
+        return std::ranges::count(running, outcome.code) > 0 &&
+               request.deadline.left(clock) > timeout;
+    };
+    // What fails is due again soon.
+    if (has_time()) {
+        static_cast<void>(call.take(Deadline::after(clock, timeout)));
+    }
+    if (has_time()) {
+        const CibComparison comparison{call.node, call.folder, runner, clock};
+        static_cast<void>(comparison.make(Deadline::after(clock, timeout)));
     }
 }
 

@@ -1,5 +1,7 @@
 #include "ocf/roll_call.hpp"
 
+#include "ocf/pacemaker_tools.hpp"
+
 #include <twinsite/base/file.hpp>
 #include <twinsite/base/text.hpp>
 #include <twinsite/log/log.hpp>
@@ -15,8 +17,6 @@ namespace twinsite::ocf {
 
 namespace {
 
-/// A private attribute lives in pacemaker-attrd alone: a reboot ends it, and no CIB brings it back.
-constexpr const char* attribute = "--name=twinsite-monitors";
 constexpr const char* members = "/cib[@have-quorum='1']/status/node_state[@join='member']";
 /// The entry of a monitor stays after a stop, which then is the later call.
 constexpr const char* monitored =
@@ -47,30 +47,30 @@ Status write_times(const std::filesystem::path& file, const Times& times) {
     return replace_file(file, text, 0600);
 }
 
-/// What stands in quotes after KEY, in the lines that have PART.
-std::set<std::string> names_in(std::string_view text, std::string_view key, std::string_view part) {
+/// The attribute KEY of each element that begins with TAG; cibadmin gives each a line.
+std::set<std::string> names_in(std::string_view text, std::string_view key, std::string_view tag) {
     std::set<std::string> names;
-    for (std::string_view line : lines(text)) {
-        if (const auto at = line.find(key);
-            at != std::string_view::npos && line.find(part) != std::string_view::npos) {
-            line.remove_prefix(at + key.size());
-            names.emplace(line.substr(0, line.find('"')));
+    for (const std::string_view line : lines(text)) {
+        if (line.find(tag) != std::string_view::npos) {
+            names.insert(quoted_value(line, key));
         }
     }
+    names.erase("");
     return names;
 }
 
 Result<std::string> run(const RollCall& call, std::vector<std::string> argv,
                         const Deadline& deadline) {
-    // With it, attrd_updater 2.1.5 answers for this node alone, whatever it is asked.
-    argv.insert(argv.begin(), {"env", "--unset=OCF_RESKEY_CRM_meta_on_node"});
     return call.runner.run_ok({std::move(argv), {}, {}}, deadline);
 }
 
+/// A reboot ends it.
+PrivateAttribute presence(const RollCall& call) {
+    return {"twinsite-monitors", call.runner};
+}
+
 Status mark_present(const RollCall& call, const std::string& node, const Deadline& deadline) {
-    return run(call, {"attrd_updater", "--private", attribute, "--node=" + node, "--update=1"},
-               deadline)
-        .map([](const std::string&) {});
+    return presence(call).set(node, "1", deadline);
 }
 
 /// Without a clone's ":N".
@@ -89,22 +89,21 @@ bool lacks_monitors(const RollCall& call, const Deadline& deadline) {
     const auto own =
         query(call, fmt::format("{}[@uname='{}']/{}", members, call.node, monitored), deadline);
     return std::ranges::any_of(
-        names_in(own.value_or(""), " id=\"", "<lrm_resource"), [&](const std::string& resource) {
+        names_in(own.value_or(""), "id", "<lrm_resource"), [&](const std::string& resource) {
             std::error_code unknown;
             return !std::filesystem::exists(answer_of(call, resource), unknown) && !unknown;
         });
 }
 
 Result<std::set<std::string>> find_absent(const RollCall& call, const Deadline& deadline) {
-    const auto answers = run(call, {"attrd_updater", "--query", "--all", attribute}, deadline);
-    const auto present = names_in(answers.value_or(""), " host=\"", " value=\"1\"");
+    const auto present = TRY(presence(call).values(deadline));
     if (!present.contains(call.node)) { // and an answer without this node proves nothing of others
         TRY(mark_present(call, call.node, deadline));
         return std::set<std::string>();
     }
     const std::string states =
         TRY(query(call, fmt::format("{}[{}]", members, monitored), deadline));
-    auto absent = names_in(states, " uname=\"", "<node_state");
+    auto absent = names_in(states, "uname", "<node_state");
     std::erase_if(absent, [&](const std::string& node) { return present.contains(node); });
     if (lacks_monitors(call, deadline)) {
         absent.insert(call.node);

@@ -1,4 +1,5 @@
 #include "agents/vm/around_start.hpp"
+#include "agents/vm/handover.hpp"
 #include "agents/vm/identification.hpp"
 #include "agents/vm/observe.hpp"
 #include "agents/vm/saving.hpp"
@@ -211,7 +212,8 @@ ocf::Outcome VmAgent::migrate_to() {
         }
     }
     if (auto fits =
-            check_target(context_, *definition, node, *daemon_uri, context_.request.deadline);
+            check_target(context_, *definition, node, *daemon_uri, context_.request.deadline)
+                .and_then([&] { return announce_handover(context_, node); });
         !fits) {
         return ocf::Outcome::of(ocf::ExitCode::error,
                                 fmt::format("not migrated: {}", fits.error().message));
@@ -290,6 +292,7 @@ ocf::Outcome VmAgent::migrate_from() {
         return seen.daemon != Answer::silent && judgement.verdict != Verdict::settling &&
                judgement.verdict != Verdict::unknown;
     });
+    close_handover(context_); // also after a failure: Pacemaker stops it here then
     if (seen.daemon == Answer::silent) {
         return ocf::Outcome::of(
             ocf::ExitCode::error,

@@ -1,5 +1,6 @@
 #include "agents/vm/around_start.hpp"
 #include "agents/vm/disks.hpp"
+#include "agents/vm/handover.hpp"
 #include "agents/vm/identification.hpp"
 #include "agents/vm/observe.hpp"
 #include "agents/vm/saving.hpp"
@@ -288,6 +289,11 @@ ocf::Outcome VmAgent::start() {
     const auto definition = read_definition(context_.settings.config);
     if (!definition) {
         return file_outcome(definition.error());
+    }
+    if (auto alone =
+            settle_handover_before_start(context_, definition->identity, waiting_limit(context_));
+        !alone) {
+        return ocf::Outcome::of(alone.error());
     }
     // A daemon that is just starting too is worth waiting for: without it nothing starts.
     const Observation seen =

@@ -1,4 +1,5 @@
 #include "agents/vm/disks.hpp"
+#include "agents/vm/handover.hpp"
 #include "agents/vm/identification.hpp"
 #include "agents/vm/observe.hpp"
 #include "agents/vm/saving.hpp"
@@ -232,7 +233,11 @@ ocf::Outcome stop_every_self(const Context& context, const DomainIdentity& ident
     ocf::Outcome rest =
         end_self(context, namesake(context, identity, definition, context.request.deadline),
                  context.request.deadline);
-    return rest.code == ocf::ExitCode::success ? own_end : rest;
+    if (rest.code != ocf::ExitCode::success) {
+        return rest;
+    }
+    settle_handover_after_stop(context, identity);
+    return own_end;
 }
 
 } // namespace

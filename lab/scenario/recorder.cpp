@@ -45,6 +45,17 @@ void Recorder::follow(const std::stop_token& stop) {
     }
 }
 
+/// A live migration can fall between two characters of a line: it is finished on the new host.
+void Recorder::inherit_rest(Follower& follower) {
+    for (Follower& other : followers_) {
+        std::error_code error;
+        if (&other != &follower && other.guest == follower.guest && !other.rest.empty() &&
+            std::filesystem::file_size(other.path, error) == other.position) {
+            follower.rest.insert(0, std::exchange(other.rest, {}));
+        }
+    }
+}
+
 void Recorder::take(Follower& follower, TimePoint now) {
     std::error_code error;
     const auto size = std::filesystem::file_size(follower.path, error);
@@ -57,6 +68,7 @@ void Recorder::take(Follower& follower, TimePoint now) {
     file.read(news.data(), static_cast<std::streamsize>(news.size()));
     news.resize(static_cast<std::size_t>(file.gcount()));
     follower.position += news.size();
+    inherit_rest(follower);
     follower.rest += news;
     for (auto end = follower.rest.find('\n'); end != std::string::npos;
          end = follower.rest.find('\n')) {

@@ -43,6 +43,7 @@ private:
     };
 
     void follow(const std::stop_token& stop);
+    void inherit_rest(Follower& follower);
     void take(Follower& follower, TimePoint now);
 
     mutable std::mutex mutex_;

@@ -288,6 +288,12 @@ Result<TargetView> Libvirt::inspect_target(const std::string& daemon_uri,
                                       deadline);
 }
 
+Result<bool> Libvirt::destroy_on(const std::string& daemon_uri, const DomainIdentity& identity,
+                                 const Deadline& deadline) {
+    return hypervisor::destroy_on(implementation_->connection.clock(), daemon_uri, identity,
+                                  deadline);
+}
+
 Status Libvirt::migrate(const DomainIdentity& identity, const MigrationRequest& request,
                         const OnProgress& progress, const Deadline& deadline) {
     return hypervisor::migrate(implementation_->connection, identity, request, progress, deadline);

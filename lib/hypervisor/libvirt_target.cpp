@@ -94,6 +94,21 @@ Result<TargetView> look_at_target(virConnectPtr connection, const Definition& de
     return view;
 }
 
+Result<bool> destroy_if_active(virConnectPtr connection, const DomainIdentity& identity) {
+    const auto domain = look_up(connection, identity);
+    if (!domain) {
+        return domain.error().kind == ErrorKind::not_found ? Result<bool>(false)
+                                                           : fail(domain.error());
+    }
+    if (virDomainDestroy(domain->get()) == 0) {
+        return true;
+    }
+    const Error refusal = last_error("destroy");
+    const int active = virDomainIsActive(domain->get());
+    const bool gone = active == 0 || (active < 0 && last_error_code() == VIR_ERR_NO_DOMAIN);
+    return gone ? Result<bool>(false) : fail(refusal);
+}
+
 } // namespace
 
 Result<HostResources> resources_of(virConnectPtr connection) {
@@ -126,6 +141,15 @@ Result<TargetView> inspect_target(Clock& clock, const std::string& daemon_uri,
                                    const auto connection = TRY(open_connection(daemon_uri));
                                    return look_at_target(connection.get(), definition);
                                });
+}
+
+Result<bool> destroy_on(Clock& clock, const std::string& daemon_uri, const DomainIdentity& identity,
+                        const Deadline& deadline) {
+    return bounded<bool>(clock, deadline, "libvirt (" + daemon_uri + ")",
+                         [daemon_uri, identity]() -> Result<bool> {
+                             const auto connection = TRY(open_connection(daemon_uri));
+                             return destroy_if_active(connection.get(), identity);
+                         });
 }
 
 } // namespace twinsite::hypervisor

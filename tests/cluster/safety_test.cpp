@@ -4,6 +4,8 @@
 #include "lab/scenario/sites.hpp"
 #include "tests/cluster/policies.hpp"
 
+#include <twinsite/base/text.hpp>
+
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 
@@ -42,6 +44,29 @@ EventResult host_loses_all_networks(Stage& stage) {
     script.must(script.lab().join({host}), "join");
     await_home(script, seconds(300));
     script.must_not_restart(concerned);
+    return script.done();
+}
+
+/// What a join can leave (docs/dev/decisions/0090): here one copy of the CIB is changed by hand.
+EventResult one_cib_is_ahead(Stage& stage) {
+    Script script(stage);
+    await_home(script, seconds(120));
+    const std::string lun = lun_of(stage.plan(), winning_site(stage.plan()));
+    await_settled(script, stage.observer({}));
+    const auto dc = split(script.run(stage.observer({}), "crmadmin --dc_lookup --quiet"));
+    const std::string node = stage.observer(dc.empty() ? "" : dc.front());
+    const auto before = boots(stage);
+    script.run(node, fmt::format("cibadmin -N {0} -M -X '<cib epoch=\"500\"/>' && cibadmin -N {0} "
+                                 "--delete-all --force -A \"//lrm_resource[@id='address_{1}']\"",
+                                 node, lun));
+    script.must(
+        stage.hold(seconds(20),
+                   [&] { return stage.missing_at_home(node).empty() ? "it is right" : ""; }),
+        "Pacemaker leaves that node with a wrong picture");
+    script.await(seconds(180), "the node sees what is",
+                 [&] { return stage.missing_at_home(node); });
+    script.must_not_restart();
+    must_not_be_fenced(script, before);
     return script.done();
 }
 
@@ -271,6 +296,10 @@ TEST_F(KeepHome, an_old_history_returns) {
     play({"keep-home-old-history", "Pacemaker forgets that a host has rebooted",
           old_history_returns});
 }
+TEST_F(KeepHome, one_copy_of_the_cib_is_ahead) {
+    play({"keep-home-cib", "a node's CIB refuses that of the DC", one_cib_is_ahead});
+}
+
 TEST_F(KeepHome, a_black_out) {
     play({"keep-home-black-out", "all nodes lose power at once", black_out});
 }

@@ -1,5 +1,6 @@
 // A live migration that breaks in the middle, on real nodes under Pacemaker: whatever breaks, one
 // guest runs in the end, and nothing that was acknowledged is lost.
+#include "lab/scenario/sites.hpp"
 #include "tests/cluster/lab_session.hpp"
 
 #include <twinsite/base/text.hpp>
@@ -208,6 +209,119 @@ EventResult source_loses_power(Stage& stage) {
     script.must(script.lab().power(journey.source, "on"), "put the plug back");
     forget_and_go_home(script, journey, journey.target);
     return script.done();
+}
+
+/// The guest has gone this way before, and is on it again. Pacemaker takes the migrate_from of then
+/// for the one of now (decision 0089).
+Journey depart_again(Script& script) {
+    await_home(script, seconds(120));
+    const std::string source = node_of_first_site(script.stage().plan(), false);
+    const std::string target = node_of_first_site(script.stage().plan(), true);
+    for (const std::string& guest : guests_on(script, source)) {
+        for (const std::string& node : {target, source}) {
+            script.run(target, fmt::format("crm_resource --move -r vm_{} -N {}", guest, node));
+            script.await(seconds(90), "it went to " + node,
+                         [&] { return script.stage().heard_on(guest) == node ? "" : "not yet"; });
+            await_settled(script, target);
+        }
+    }
+    return depart(script, source, target);
+}
+
+/// CHANGE aborts the transition; then the migration goes on, and succeeds.
+void abandon(Script& script, const Journey& journey, const std::string& change) {
+    script.run(journey.target, change);
+    script.run(journey.target, fmt::format("pkill -CONT -f '[g]uest={}'", journey.guest));
+    script.await(seconds(90), "it runs on the target", [&] {
+        return script.stage().heard_on(journey.guest) == journey.target ? "" : "not yet";
+    });
+}
+
+std::string ban_target(const Journey& journey) {
+    return fmt::format("crm_resource --clear -r vm_{0} && crm_resource --ban -r vm_{0} -N {1}",
+                       journey.guest, journey.target);
+}
+
+std::string set_meta(const Journey& journey, std::string_view name, std::string_view value) {
+    return fmt::format("crm_resource -r vm_{} --meta -p {} -v {}", journey.guest, name, value);
+}
+
+EventResult abandoned_for_the_source(Stage& stage) {
+    Script script(stage);
+    const Journey journey = depart_again(script);
+    abandon(script, journey, ban_target(journey));
+    script.await(seconds(120), "it is back",
+                 [&] { return stage.heard_on(journey.guest) == journey.source ? "" : "not yet"; });
+    await_settled(script, journey.target);
+    await_one_that_counts(script, journey, "one guest, and it counts");
+    script.must(script.so_far(journey.guest).restarts == journey.restarts, "it was restarted");
+    forget_and_go_home(script, journey, journey.target);
+    return script.done();
+}
+
+EventResult abandoned_for_a_stop(Stage& stage) {
+    Script script(stage);
+    const Journey journey = depart_again(script);
+    abandon(script, journey, set_meta(journey, "target-role", "Stopped"));
+    script.await(seconds(90), "it is stopped", [&] { return still_heard(stage, {journey.guest}); });
+    script.run(journey.target, set_meta(journey, "target-role", "Started"));
+    forget_and_go_home(script, journey, journey.target);
+    return script.done();
+}
+
+/// No stop runs on the source, and its history ends with it.
+EventResult abandoned_and_the_source_dies(Stage& stage) {
+    Script script(stage);
+    const Journey journey = depart_again(script);
+    abandon(script, journey, set_meta(journey, "is-managed", "false"));
+    await_settled(script, journey.target);
+    script.must(script.lab().power(journey.source, "off"), "pull the plug");
+    await_fenced(script, journey.source, journey.target);
+    script.run(journey.target, ban_target(journey));
+    script.run(journey.target, set_meta(journey, "is-managed", "true"));
+    script.await(seconds(120), "it runs elsewhere",
+                 [&] { return stage.heard_on(journey.guest) != journey.target ? "" : "not yet"; });
+    await_one_that_counts(script, journey, "one guest, and it counts");
+    script.must(script.lab().power(journey.source, "on"), "put the plug back");
+    forget_and_go_home(script, journey, journey.target);
+    return script.done();
+}
+
+/// Pacemaker leaves the target without a stop, and the machine stays up.
+EventResult abandoned_by_the_target(Stage& stage) {
+    Script script(stage);
+    const Journey journey = depart_again(script);
+    abandon(script, journey,
+            "pkill -TERM -x pacemakerd; until cibadmin -Q -o status | grep -q "
+            "'name=\"shutdown\" value=\"[1-9]'; do sleep 0.2; done");
+    script.await(seconds(180), "it runs elsewhere",
+                 [&] { return stage.heard_on(journey.guest) != journey.target ? "" : "not yet"; });
+    await_one_that_counts(script, journey, "one guest, and it counts");
+    script.await(seconds(120), "Pacemaker has left the target", [&] {
+        return script.lab().on(journey.target, "! pidof pacemakerd") ? "" : "it is still there";
+    });
+    script.must(script.lab().power(journey.target, "reset"), "reset the target");
+    forget_and_go_home(script, journey, journey.source);
+    return script.done();
+}
+
+TEST(VmMigrationAbandoned, and_the_guest_is_wanted_back) {
+    play({"vm-abandoned", "Pacemaker changes its mind during a migration",
+          abandoned_for_the_source});
+}
+
+TEST(VmMigrationAbandoned, and_the_guest_is_to_stop) {
+    play({"vm-abandoned-stop", "a VM is disabled during its migration", abandoned_for_a_stop});
+}
+
+TEST(VmMigrationAbandoned, and_the_source_dies) {
+    play({"vm-abandoned-source", "the source dies between migrate_to and migrate_from",
+          abandoned_and_the_source_dies});
+}
+
+TEST(VmMigrationAbandoned, and_the_target_leaves_the_cluster) {
+    play({"vm-abandoned-target", "Pacemaker is stopped on a migration's target",
+          abandoned_by_the_target});
 }
 
 TEST(VmMigrationCut, the_migration_network_breaks) {

@@ -239,6 +239,13 @@ Status FakeHost::open_disks_on(const std::string& daemon_uri, const Definition&,
     return opens ? Status() : fail(ErrorKind::internal, "the disks do not open there");
 }
 
+Result<bool> FakeHost::destroy_on(const std::string& daemon_uri, const DomainIdentity&,
+                                  const Deadline&) {
+    done.push_back("destroy by " + daemon_uri);
+    return target ? Result<bool>(std::exchange(target->already_active, false))
+                  : fail(target.error());
+}
+
 Status FakeHost::migrate(const DomainIdentity&, const MigrationRequest& request,
                          const OnProgress& progress, const Deadline& deadline) {
     if (auto asked = ask(deadline, "migrate"); !asked) {
@@ -396,7 +403,7 @@ Result<std::optional<Milliseconds>> FakeHost::silence(const Definition&, pid_t) 
 
 Result<process::Output> FakeHost::run(const process::Command& command, const Deadline&) {
     done.push_back("run " + command.text());
-    return command_output;
+    return programs ? programs(command.argv) : command_output;
 }
 
 } // namespace twinsite::testing

@@ -78,6 +78,8 @@ public:
     Status agent_answers;
     Result<int> in_guest = 0;
     process::Output command_output;
+    /// Answers instead of COMMAND_OUTPUT.
+    std::function<process::Output(const std::vector<std::string>&)> programs;
 
     // What a test looks at.
     std::vector<std::string> done;
@@ -118,6 +120,9 @@ public:
                                                   const Deadline& deadline) override;
     Status open_disks_on(const std::string& daemon_uri, const hypervisor::Definition& definition,
                          const Deadline& deadline) override;
+    Result<bool> destroy_on(const std::string& daemon_uri,
+                            const hypervisor::DomainIdentity& identity,
+                            const Deadline& deadline) override;
     Status migrate(const hypervisor::DomainIdentity& identity,
                    const hypervisor::MigrationRequest& request, const OnProgress& progress,
                    const Deadline& deadline) override;

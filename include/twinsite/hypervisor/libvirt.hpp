@@ -45,6 +45,8 @@ public:
                                       const Deadline& deadline) override;
     Status open_disks_on(const std::string& daemon_uri, const Definition& definition,
                          const Deadline& deadline) override;
+    Result<bool> destroy_on(const std::string& daemon_uri, const DomainIdentity& identity,
+                            const Deadline& deadline) override;
     Status migrate(const DomainIdentity& identity, const MigrationRequest& request,
                    const OnProgress& progress, const Deadline& deadline) override;
 

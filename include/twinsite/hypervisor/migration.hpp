@@ -38,6 +38,11 @@ public:
     virtual Status open_disks_on(const std::string& daemon_uri, const Definition& definition,
                                  const Deadline& deadline) = 0;
 
+    /// End the domain on another host; whether it was active there. Success is positive evidence
+    /// that it is not any more.
+    virtual Result<bool> destroy_on(const std::string& daemon_uri, const DomainIdentity& identity,
+                                    const Deadline& deadline) = 0;
+
     using OnProgress = std::function<void(const MigrationProgress&)>;
     /// Migrate live, this host's daemon talking to the target's. At the deadline the migration is
     /// aborted, and the guest stays here; the call returns after the abort was confirmed, or, with

@@ -17,13 +17,14 @@ public:
                                 const Deadline& /*deadline*/) override {
         ++commands;
         const auto& words = command.argv;
+        const std::string& program = words[words[0] == "env" ? 2 : 0];
         process::Output output;
-        if (words[2] == silent) {
+        if (program == silent) {
             return fail(ErrorKind::timeout, "no answer");
         }
-        if (words[2] == "crm_resource") {
+        if (program == "crm_resource") {
             refreshed.push_back(words.back());
-        } else if (words[2] == "cibadmin") {
+        } else if (program == "cibadmin") {
             output.out = own_history;
             for (const std::string node : {"a", "b", "c"}) {
                 output.out += R"(  <node_state id="1" uname=")" + node + "\" join=\"member\"/>\n";
@@ -31,7 +32,7 @@ public:
         } else if (words[3] == "--private") {
             values[words[5].substr(words[5].find('=') + 1)] = "1";
         }
-        for (const auto& [node, value] : words[2] == "attrd_updater" ? values : Values()) {
+        for (const auto& [node, value] : program == "attrd_updater" ? values : Values()) {
             output.out +=
                 R"(name="twinsite-monitors" host=")" + node + "\" value=\"" + value + "\"\n";
         }
