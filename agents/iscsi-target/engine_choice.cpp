@@ -62,7 +62,10 @@ Status EitherEngine::start(const target::Specification& wanted, const target::Pr
     if (auto stopped = other_.stop(wanted.iqn, progress); !stopped) {
         return fail(stopped.error().in(fmt::format("left over in {}", other_.name())));
     }
-    TRY(note_.write(preferred_.name()));
+    if (const auto noted = note_.write(preferred_.name()); !noted) {
+        note_.forget(); // a full /run must not keep a LUN down: both engines are asked then
+        log::warning("what exports the target is not noted: {}", noted.error().message);
+    }
     auto started = preferred_.start(wanted, progress);
     if (!started && started.error().kind == ErrorKind::invalid_config &&
         preferred_.name() == "tgt") {

@@ -110,6 +110,19 @@ Status add_each(const std::vector<Value>& missing, std::vector<Value>& added, Ad
     return {};
 }
 
+/// A full /run must not keep a LUN down: mere addresses a stop finds by the parameters.
+Status keep(const RecordFile& file, const Record& record) {
+    auto written = file.write(record);
+    const bool mere_addresses = record.routes.empty() && record.rules.empty() &&
+                                record.labels.empty() && record.waiting.empty();
+    if (written || !mere_addresses || written.error().kind == ErrorKind::permission) {
+        return written;
+    }
+    file.remove();
+    log::warning("started without a record: {}", written.error().message);
+    return {};
+}
+
 } // namespace
 
 void announce(const Adapters& adapters, const Interface& interface,
@@ -373,7 +386,7 @@ Status Takeover::run(const Observation& seen, const Assessment& before) {
     TRY(adapters_.guard.end(deadline_));
     adapters_.guard.clear();
     // Before the first change, so that a stop knows what to undo whenever we are killed.
-    TRY(adapters_.record.write(what.whole));
+    TRY(keep(adapters_.record, what.whole));
     if (auto added = add(interface, what.missing); !added) {
         if (before.standing == Standing::stopped) {
             adapters_.record.remove();

@@ -176,6 +176,14 @@ Steps kill_agents(const Fault& fault) {
                                         fault.lasts));
 }
 
+/// By its events: to dstate and cstate, a copy with neither disk nor peer is "Unconfigured" (8.4).
+Steps mend_mirror(const Fault& fault, const char* state, const char* action) {
+    return on_target(
+        fault,
+        fmt::format("drbdsetup events2 --now {0} | grep -q ' {1}' || exit 0; drbdadm {2} {0}",
+                    rest_of(fault.target), state, action));
+}
+
 Steps move_lun(const Fault& fault, bool home) {
     const std::string what = rest_of(fault.target);
     const std::string sites = rest_of(what);
@@ -221,18 +229,10 @@ const std::vector<FaultKind> kinds{
     {"agents-killed", 5, 3, 10, every_node, kill_agents, nothing},
     {"disk-lost", 6, 2, 20, every_copy,
      [](const Fault& f) { return on_target(f, "drbdadm detach " + rest_of(f.target)); },
-     [](const Fault& f) {
-         return on_target(f, fmt::format("drbdadm dstate {0} | grep -q ^Diskless || exit 0; "
-                                         "drbdadm attach {0}",
-                                         rest_of(f.target)));
-     }},
+     [](const Fault& f) { return mend_mirror(f, "disk:Diskless", "attach"); }},
     {"mirror-disconnected", 5, 1, 15, every_copy,
      [](const Fault& f) { return on_target(f, "drbdadm disconnect " + rest_of(f.target)); },
-     [](const Fault& f) {
-         return on_target(f, fmt::format("drbdadm cstate {0} | grep -q ^StandAlone || exit 0; "
-                                         "drbdadm connect {0}",
-                                         rest_of(f.target)));
-     }},
+     [](const Fault& f) { return mend_mirror(f, "connection:StandAlone", "connect"); }},
     {"run-full", 5, 3, 15, every_node, [](const Fault& f) { return fill(f, "/run"); },
      [](const Fault& f) { return empty(f, "/run"); }},
     {"var-full", 4, 3, 15, every_node, [](const Fault& f) { return fill(f, "/var"); },

@@ -244,6 +244,23 @@ EventResult run_is_full_beside_a_flapping_link(Stage& stage) {
         script.must(script.lab().join({host, "storage"}), "join");
         script.await(seconds(60), "all guests count", [&] { return missing_service(stage); });
     }
+    // The stop makes room, which the filler takes again.
+    const std::string group = "lun_" + lun_of(stage.plan(), stage.plan().site_of(host));
+    const auto set_role = [&](const char* role) {
+        script.run(host,
+                   fmt::format("crm_resource -r {} --meta -p target-role -v {}", group, role));
+        await_settled(script, host);
+    };
+    for (const std::string& guest : stage.plan().guest_names()) {
+        script.run(host, fmt::format("crm_resource -r vm_{} --meta -p is-managed -v false", guest));
+    }
+    set_role("Stopped");
+    script.run(host, "cat /dev/zero >>/run/lab-filler 2>/dev/null; true");
+    set_role("Started");
+    script.await(seconds(60), "the LUN starts there", [&] { return stage.missing_at_home(host); });
+    for (const std::string& guest : stage.plan().guest_names()) {
+        script.run(host, fmt::format("crm_resource -r vm_{} --meta -d is-managed", guest));
+    }
     script.run(host, "rm -f /run/lab-filler");
     await_home(script, seconds(240));
     script.must_not_restart();
