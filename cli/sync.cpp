@@ -75,6 +75,11 @@ private:
     /// What has to be run for the files to count, also those that an interrupted run has written.
     /// Error: something would be interrupted.
     Status plan() {
+        for (const auto& [node, said] : machines_.reports()) {
+            if (const auto ours = deploy::check_membership(topology_, said); !ours) {
+                return fail(ours.error().in(node));
+            }
+        }
         TRY(deploy::check_third_copies(topology_, machines_.reports()));
         for (const auto& [node, said] : machines_.reports()) {
             if (said.mirrors.empty()) {

@@ -1,6 +1,7 @@
 #include "lib/deploy/corosync_settings.hpp"
 
 #include <twinsite/base/text.hpp>
+#include <twinsite/site/corosync_text.hpp>
 
 #include <fmt/format.h>
 
@@ -8,26 +9,31 @@
 
 namespace twinsite::deploy {
 
+namespace {
+
+/// A node is known by its number; the order in the file says nothing.
+void add_node(Settings& settings, Settings node) {
+    const std::string name = "node " + node["nodeid"];
+    for (const auto& [key, value] : node) {
+        settings[fmt::format("{}.{}", name, key)] = value;
+    }
+}
+
+} // namespace
+
 Settings settings_in(std::string_view text) {
     Settings settings;
-    std::vector<std::pair<std::string, Settings>> sections;
-    for (const std::string_view line : lines(text)) {
-        const std::string_view word = trim(line);
-        if (word.ends_with('{')) {
-            sections.emplace_back(trim(word.substr(0, word.size() - 1)), Settings());
-        } else if (word == "}" && !sections.empty()) {
-            auto [section, values] = std::move(sections.back());
-            sections.pop_back();
-            // A node is known by its number; the order in the file says nothing.
-            const std::string name = section == "node" ? "node " + values["nodeid"] : section;
-            for (const auto& [key, value] : values) {
-                settings[fmt::format("{}.{}", name, key)] = value;
-            }
-        } else if (const auto colon = word.find(':');
-                   colon != std::string_view::npos && !word.starts_with('#') && !sections.empty()) {
-            sections.back().second[std::string(trim(word.substr(0, colon)))] =
-                std::string(trim(word.substr(colon + 1)));
+    std::map<std::size_t, Settings> nodes;
+    for (const site::CorosyncLine& line : site::parse_corosync_text(text).lines) {
+        const std::string section = line.section.substr(line.section.rfind('.') + 1);
+        if (section == "node") {
+            nodes[line.instance][line.key] = line.value;
+        } else if (!section.empty()) {
+            settings[fmt::format("{}.{}", section, line.key)] = line.value;
         }
+    }
+    for (const auto& [instance, node] : nodes) {
+        add_node(settings, node);
     }
     return settings;
 }
@@ -51,11 +57,8 @@ Settings settings_in_force(std::string_view text) {
             settings[std::string(key)] = said;
         }
     }
-    for (auto& [position, values] : by_position) {
-        const std::string node = "node " + values["nodeid"];
-        for (const auto& [key, value] : values) {
-            settings[fmt::format("{}.{}", node, key)] = value;
-        }
+    for (const auto& [position, node] : by_position) {
+        add_node(settings, node);
     }
     return settings;
 }

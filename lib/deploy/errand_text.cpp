@@ -98,7 +98,7 @@ NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(DiskReport, device, size_mib, holds, blank, m
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(MirrorReport, name, copy, promoted, error)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(ReachReport, address, error)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(NodeReport, name, system, versions, time_ms, zone, memory_mib,
-                                   watchdog, cluster_runs, sample_cluster, cluster,
+                                   watchdog, cluster_runs, sample_cluster, cluster, cluster_error,
                                    qdevice_certificates, disks, mirrors, reach, migration_error,
                                    differing)
 

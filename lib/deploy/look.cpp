@@ -80,17 +80,12 @@ Status ping(const std::string& address, std::int64_t size, process::CommandRunne
 }
 
 void look_at_cluster(NodeReport& report, process::CommandRunner& runner, const Clock& clock) {
-    const auto in_force = runner.run_ok(
-        {.argv = {"corosync-cmapctl", "totem.", "nodelist."}, .input = {}, .environment = {}},
-        Deadline::after(clock, timeout));
-    const Settings settings = in_force ? settings_in_force(*in_force)
-                                       : settings_in(read_file(corosync_file).value_or(""));
-    report.sample_cluster =
-        is_unused_sample(settings, read_file(fmt::format("{}/cib.xml", cib_folder)));
-    if (!report.sample_cluster) {
-        report.cluster_runs = in_force.has_value();
-        report.cluster = printable(cluster_name(settings), 255);
-    }
+    judge_cluster(
+        report,
+        runner.run(
+            {.argv = {"corosync-cmapctl", "totem.", "nodelist."}, .input = {}, .environment = {}},
+            Deadline::after(clock, timeout)),
+        read_file(corosync_file), read_file(fmt::format("{}/cib.xml", cib_folder)));
     std::error_code error;
     report.qdevice_certificates =
         std::filesystem::exists(fmt::format("{}/cert9.db", qdevice_folder), error);
@@ -113,6 +108,35 @@ std::string try_hypervisors(const std::vector<std::string>& uris, process::Comma
 }
 
 } // namespace
+
+void judge_cluster(NodeReport& report, const Result<process::Output>& in_force,
+                   const Result<std::string>& file, const Result<std::string>& cib) {
+    const bool runs = in_force && in_force->ok();
+    // What the library says when nobody listens on Corosync's socket.
+    const bool stopped = in_force ? in_force->err.find("CS_ERR_LIBRARY") != std::string::npos
+                                  : in_force.error().kind == ErrorKind::not_installed;
+    if (!runs && !stopped) {
+        report.cluster_error =
+            "Corosync does not answer: " +
+            printable(in_force ? in_force->error_text() : in_force.error().message, 200);
+        return;
+    }
+    if (!runs && !file && file.error().kind != ErrorKind::not_found) {
+        report.cluster_error = printable(file.error().message, 200);
+        return;
+    }
+    const Settings settings =
+        runs ? settings_in_force(in_force->out) : settings_in(file.value_or(""));
+    report.sample_cluster = is_unused_sample(settings, cib);
+    if (report.sample_cluster) {
+        return;
+    }
+    report.cluster_runs = runs;
+    report.cluster = printable(cluster_name(settings), 255);
+    if (report.cluster.empty() && (runs || !settings.empty())) {
+        report.cluster_error = fmt::format("{} has no cluster_name", corosync_file);
+    }
+}
 
 ReachReport look_for(const std::string& address, process::CommandRunner& runner, Clock& clock) {
     constexpr std::int64_t smallest = 56;

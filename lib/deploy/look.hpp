@@ -15,6 +15,10 @@ MirrorReport look_at_mirror(const std::string& name, process::CommandRunner& run
 /// Also whether packets as large as the network card's come back.
 ReachReport look_for(const std::string& address, process::CommandRunner& runner, Clock& clock);
 std::map<std::string, std::string> look_for_programs(process::CommandRunner& runner, Clock& clock);
+/// Which cluster the machine belongs to, by corosync-cmapctl's answer, corosync.conf and
+/// Pacemaker's file. Pure.
+void judge_cluster(NodeReport& report, const Result<process::Output>& in_force,
+                   const Result<std::string>& file, const Result<std::string>& cib);
 
 /// Everything that QUESTIONS ask, and what needs no question.
 NodeReport look(const Questions& questions, process::CommandRunner& runner, Clock& clock);

@@ -88,13 +88,8 @@ void check_cluster(const Topology& topology, const Node& node, const NodeReport&
     if (report.sample_cluster) {
         checks.push_back(
             {node.name, "cluster", Verdict::fine, "Debian's sample, unused: it will be replaced"});
-    } else if (!report.cluster.empty() && report.cluster != topology.cluster) {
-        checks.push_back(
-            {node.name, "cluster", Verdict::error,
-             fmt::format(
-                 "it belongs to the cluster \"{}\", not to \"{}\": correct the topology, or take "
-                 "it out of that cluster (\"pcs cluster destroy\" there)",
-                 report.cluster, topology.cluster)});
+    } else if (const auto ours = check_membership(topology, report); !ours) {
+        checks.push_back({node.name, "cluster", Verdict::error, ours.error().message});
     }
     if (!topology.witness.empty() && !report.cluster_runs && !report.qdevice_certificates) {
         checks.push_back(
@@ -201,6 +196,24 @@ void add_path_addresses(const Topology& topology, const Node& node, std::vector<
 }
 
 } // namespace
+
+Status check_membership(const Topology& topology, const NodeReport& report) {
+    if (!report.cluster_error.empty()) {
+        return fail(ErrorKind::unreachable,
+                    fmt::format("which cluster it belongs to is unknown ({}): mend that, or stop "
+                                "Corosync there and move its configuration away",
+                                report.cluster_error));
+    }
+    if (!report.cluster.empty() && report.cluster != topology.cluster) {
+        return fail(
+            ErrorKind::conflict,
+            fmt::format(
+                "it belongs to the cluster \"{}\", not to \"{}\": correct the topology, or take "
+                "it out of that cluster (\"pcs cluster destroy\" there)",
+                report.cluster, topology.cluster));
+    }
+    return {};
+}
 
 Questions questions_for(const Topology& topology, const Node& node) {
     Questions questions{

@@ -85,6 +85,7 @@ struct NodeReport {
     /// It has, running or not, the unused cluster of one node that comes with Debian's packages.
     bool sample_cluster = false;
     std::string cluster{};             ///< the name of any other that it runs or is configured for
+    std::string cluster_error{};       ///< not "": which cluster it belongs to is unknown
     bool qdevice_certificates = false; ///< corosync-qdevice does not start without
     std::vector<DiskReport> disks{};
     std::vector<MirrorReport> mirrors{};

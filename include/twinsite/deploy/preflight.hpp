@@ -1,6 +1,7 @@
 // Whether the machines are what the topology says. Pure.
 #pragma once
 
+#include <twinsite/base/result.hpp>
 #include <twinsite/deploy/node_report.hpp>
 #include <twinsite/site/finding.hpp>
 #include <twinsite/site/topology.hpp>
@@ -25,6 +26,9 @@ using Reports = std::map<std::string, NodeReport>;
 
 /// What has to be asked of NODE; the files are the caller's.
 Questions questions_for(const site::Topology& topology, const site::Node& node);
+
+/// Error: the machine is, or may be, a node of another cluster, so its files must stay.
+Status check_membership(const site::Topology& topology, const NodeReport& report);
 
 /// One line for each thing looked at, node by node. NOW_MS: of the machine that asks. NAMED:
 /// "NODE:DEVICE" of disks that may be used although they hold something.

@@ -1,7 +1,6 @@
-#include "lib/site/model/corosync_text.hpp"
-
 #include <twinsite/base/text.hpp>
 #include <twinsite/site/check_corosync.hpp>
+#include <twinsite/site/corosync_text.hpp>
 #include <twinsite/site/times.hpp>
 
 #include <fmt/format.h>

@@ -2,7 +2,8 @@
 #pragma once
 
 #include "lib/site/importing/working.hpp"
-#include "lib/site/model/corosync_text.hpp"
+
+#include <twinsite/site/corosync_text.hpp>
 
 #include <cstddef>
 #include <cstdint>

@@ -1,9 +1,9 @@
 // corosync.conf: addresses, the cluster's name, its wire and the witness.
 #include "lib/site/importing/corosync_addresses.hpp"
 #include "lib/site/importing/working.hpp"
-#include "lib/site/model/corosync_text.hpp"
 
 #include <twinsite/base/text.hpp>
+#include <twinsite/site/corosync_text.hpp>
 #include <twinsite/site/files.hpp>
 
 #include <fmt/format.h>

@@ -1,6 +1,5 @@
-#include "lib/site/model/corosync_text.hpp"
-
 #include <twinsite/base/text.hpp>
+#include <twinsite/site/corosync_text.hpp>
 
 #include <fmt/format.h>
 

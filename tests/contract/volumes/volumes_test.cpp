@@ -63,6 +63,14 @@ TEST_F(VolumeCommands, a_disk_joins_a_lun_that_serves_and_leaves_it) {
                                 "the same everywhere\n0\n"));
 }
 
+TEST_F(VolumeCommands, sync_writes_nothing_to_a_node_of_another_cluster) {
+    const std::string said =
+        run("echo payroll > /cluster-of-rz2-b; echo theirs > /nodes/rz2-b/twinsite/topology.json\n"
+            "twinsite sync --yes; echo exit $?; cat /nodes/rz2-b/twinsite/topology.json");
+    EXPECT_THAT(said, HasSubstr("rz2-b: it belongs to the cluster \"payroll\""));
+    EXPECT_THAT(said, HasSubstr("exit 1\ntheirs\n"));
+}
+
 TEST_F(VolumeCommands, the_same_command_again_finishes_an_interrupted_one) {
     // Metadata on one side only; one generation; one node with the volume; not promoted yet.
     for (const int command : {4, 6, 8, 9}) {

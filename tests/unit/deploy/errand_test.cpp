@@ -66,6 +66,7 @@ TEST(Answer, brings_report_and_output) {
                                    .cluster_runs = true,
                                    .sample_cluster = true,
                                    .cluster = "metro",
+                                   .cluster_error = "Corosync does not answer",
                                    .qdevice_certificates = true,
                                    .disks = {{.device = "/dev/vda", .size_mib = 9, .holds = {"x"}}},
                                    .mirrors = {{.name = "red", .copy = Copy::fresh}},

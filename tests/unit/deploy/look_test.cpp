@@ -46,6 +46,37 @@ TEST_F(Look, tells_new_metadata_from_data) {
     EXPECT_EQ(look_at_mirror("red", runner, clock).copy, Copy::not_configured);
 }
 
+TEST_F(Look, a_machine_is_without_a_cluster_only_on_evidence) {
+    using Said = Result<process::Output>;
+    using File = Result<std::string>;
+    const Said running = process::Output{0, "totem.cluster_name (str) = metro\n", ""};
+    const Said stopped =
+        process::Output{1, "", "Failed to initialize the cmap API. Error CS_ERR_LIBRARY"};
+    const File none = fail(ErrorKind::not_found, "none");
+    const File unreadable = fail(ErrorKind::internal, "Input/output error");
+    struct Row {
+        Said said;
+        File file;
+        std::string cluster;
+        std::string error;
+    };
+    for (const Row& row :
+         {Row{running, unreadable, "metro", ""}, Row{stopped, none, "", ""},
+          Row{stopped, "", "", ""}, Row{fail(ErrorKind::not_installed, ""), none, "", ""},
+          Row{stopped, "totem {\ncluster_name: payroll\n", "payroll", ""},
+          Row{stopped, unreadable, "", "Input/output error"},
+          Row{stopped, "totem {\nversion: 2\n}\n", "", "no cluster_name"},
+          Row{process::Output{0, "", ""}, none, "", "no cluster_name"},
+          Row{process::Output{1, "", "Error CS_ERR_TRY_AGAIN"}, none, "", "does not answer"},
+          Row{fail(ErrorKind::timeout, "too late"), none, "", "does not answer"}}) {
+        NodeReport report;
+        judge_cluster(report, row.said, row.file, none);
+        EXPECT_EQ(report.cluster, row.cluster);
+        EXPECT_THAT(report.cluster_error, HasSubstr(row.error));
+        EXPECT_EQ(report.cluster_error.empty(), row.error.empty()) << report.cluster_error;
+    }
+}
+
 /// 8.4 promotes each volume by itself.
 TEST_F(Look, sees_a_volume_that_joined_and_is_not_promoted) {
     runner.answers["drbdadm get-gi red"] = {

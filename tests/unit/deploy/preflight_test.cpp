@@ -92,6 +92,8 @@ TEST_F(Preflight, names_what_is_wrong_and_the_way_on) {
              {[](Reports& all) { all["rz1-b"].versions.erase("libvirt"); }, "install libvirt"},
              {[](Reports& all) { all["rz1-b"].cluster = "payroll"; },
               "belongs to the cluster \"payroll\""},
+             {[](Reports& all) { all["rz1-b"].cluster_error = "Corosync does not answer"; },
+              "which cluster it belongs to is unknown"},
              {[](Reports& all) { all["rz1-b"].time_ms += 90'000; }, "90 s ahead of this host's"},
              {[](Reports& all) { all["rz1-b"].memory_mib = 320; }, "the topology says 640"},
              {[](Reports& all) { all["rz1-b"].reach.front().error = "does not answer over eth1"; },
