@@ -1,7 +1,5 @@
 #include "ocf/cib_comparison.hpp"
 
-#include "ocf/pacemaker_tools.hpp"
-
 #include <twinsite/base/file.hpp>
 #include <twinsite/base/text.hpp>
 #include <twinsite/log/log.hpp>

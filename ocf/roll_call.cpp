@@ -1,6 +1,6 @@
 #include "ocf/roll_call.hpp"
 
-#include "ocf/pacemaker_tools.hpp"
+#include "ocf/private_attribute.hpp"
 
 #include <twinsite/base/file.hpp>
 #include <twinsite/base/text.hpp>

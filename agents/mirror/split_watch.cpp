@@ -63,11 +63,7 @@ Result<std::vector<Generations>> shown_generations(std::string_view resource,
         deadline));
     std::vector<Generations> shown;
     for (const std::string_view line : lines(all.out)) {
-        const auto value = line.find("value=\"");
-        if (value == std::string_view::npos) {
-            continue;
-        }
-        for (const std::string& word : split(line.substr(value + 7), " \"")) {
+        for (const std::string& word : split(quoted_value(line, "value"))) {
             if (const auto generation = parse_generations(word)) {
                 shown.push_back(*generation);
                 break;

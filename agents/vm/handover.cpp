@@ -1,6 +1,6 @@
 #include "agents/vm/handover.hpp"
 
-#include "ocf/pacemaker_tools.hpp"
+#include "ocf/private_attribute.hpp"
 
 #include <twinsite/base/text.hpp>
 #include <twinsite/log/log.hpp>

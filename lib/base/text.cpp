@@ -61,6 +61,18 @@ std::vector<std::string_view> lines(std::string_view text) {
     return all;
 }
 
+std::string quoted_value(std::string_view text, std::string_view name) {
+    const std::string key = std::string(name) + "=\"";
+    for (auto at = text.find(key); at != std::string_view::npos; at = text.find(key, at + 1)) {
+        if (at == 0 || text[at - 1] == ' ') {
+            text.remove_prefix(at + key.size());
+            const auto end = text.find('"');
+            return std::string(text.substr(0, end == std::string_view::npos ? 0 : end));
+        }
+    }
+    return {};
+}
+
 std::string join(std::span<const std::string> words, std::string_view separator) {
     return fmt::format("{}", fmt::join(words.begin(), words.end(), separator));
 }

@@ -5,7 +5,6 @@
 #include <sys/utsname.h>
 
 #include <cstdlib>
-#include <optional>
 #include <utility>
 #include <vector>
 
@@ -18,17 +17,6 @@ std::string local_node() {
     const char* told = std::getenv("OCF_RESKEY_CRM_meta_on_node");
     utsname system{};
     return told != nullptr ? told : ::uname(&system) == 0 ? system.nodename : "";
-}
-
-/// From a line like: name="..." host="..." value="..."
-std::optional<std::string> field(std::string_view line, std::string_view key) {
-    const std::string before = fmt::format("{}=\"", key);
-    const auto begin = line.find(before);
-    if (begin == std::string_view::npos) {
-        return {};
-    }
-    line.remove_prefix(begin + before.size());
-    return std::string(line.substr(0, line.find('"')));
 }
 
 } // namespace
@@ -58,9 +46,9 @@ Result<std::string> NodeAttribute::get(const Deadline& deadline) {
     // An agent that is run by hand hears of all nodes, in any order (Pacemaker 2.1.5).
     const std::string node = to_lower(node_.empty() ? local_node() : node_);
     for (const std::string_view line : lines(answer)) {
-        const auto value = field(line, "value");
-        if (value && to_lower(field(line, "host").value_or(node)) == node) {
-            return *value;
+        const std::string host = to_lower(quoted_value(line, "host"));
+        if (line.find("value=\"") != std::string_view::npos && (host.empty() || host == node)) {
+            return quoted_value(line, "value");
         }
     }
     return fail(ErrorKind::not_found, fmt::format("{} has no value", name_));

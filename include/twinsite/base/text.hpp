@@ -21,6 +21,9 @@ namespace twinsite {
 /// The lines, without their ends; a last line without an end counts.
 [[nodiscard]] std::vector<std::string_view> lines(std::string_view text);
 
+/// What stands in the quotes of the first NAME="..." that begins a word; "" when there is none.
+[[nodiscard]] std::string quoted_value(std::string_view text, std::string_view name);
+
 [[nodiscard]] std::string join(std::span<const std::string> words, std::string_view separator);
 
 /// A whole decimal number in [LOW, HIGH]: no blanks, no sign but '-', nothing after it.

@@ -11,6 +11,15 @@ TEST(Text, splits_at_runs_of_separators) {
     EXPECT_TRUE(split(" \n").empty());
 }
 
+TEST(Text, a_quoted_value_is_that_of_the_whole_name) {
+    const std::string line = R"(admin_epoch="1" epoch="12" empty="" cut="of)";
+    EXPECT_EQ(quoted_value(line, "admin_epoch"), "1");
+    EXPECT_EQ(quoted_value(line, "epoch"), "12");
+    EXPECT_EQ(quoted_value(line, "empty"), "");
+    EXPECT_EQ(quoted_value(line, "poch"), "");
+    EXPECT_EQ(quoted_value(line, "cut"), "");
+}
+
 TEST(Text, takes_only_whole_numbers_in_range) {
     EXPECT_EQ(parse_integer("42", 0, 100).value(), 42);
     EXPECT_EQ(parse_integer("-1", -5, 0).value(), -1);

@@ -197,6 +197,20 @@ TEST_F(LibvirtAdapter, a_target_that_cannot_say_whether_it_runs_the_guest_does_n
     EXPECT_FALSE(ask({"rot", "a question that is refused"}));
 }
 
+TEST_F(LibvirtAdapter, a_guest_on_another_host_is_gone_only_when_its_daemon_says_so) {
+    const auto destroy = [&](const DomainIdentity& identity, const char* uri = "test:///default") {
+        return libvirt.destroy_on(uri, identity, soon());
+    };
+    ASSERT_TRUE(libvirt.create(xml, "vm_rot", soon()));
+    EXPECT_EQ(destroy({"rot", "99999999-2222-3333-4444-555555555555"}), false) << "a namesake";
+    EXPECT_EQ(destroy(rot), true);
+    EXPECT_EQ(destroy(rot), false);
+    EXPECT_EQ(destroy({"test", ""}), true);
+    EXPECT_EQ(destroy({"test", ""}), false) << "defined, and off";
+    EXPECT_FALSE(destroy({"rot", "a question that is refused"}));
+    EXPECT_FALSE(destroy(rot, "qemu+unix:///system?socket=/nonexistent/socket"));
+}
+
 TEST_F(LibvirtAdapter, bad_xml_is_refused_with_libvirts_reason) {
     const auto created = libvirt.create("<domain type='test'/>", "vm_rot", soon());
     ASSERT_FALSE(created);

@@ -1,4 +1,4 @@
-#include "ocf/pacemaker_tools.hpp"
+#include "ocf/private_attribute.hpp"
 
 #include <twinsite/base/text.hpp>
 
@@ -21,17 +21,6 @@ Status change(const PrivateAttribute& attribute, const std::string& node, std::s
 }
 
 } // namespace
-
-std::string quoted_value(std::string_view text, std::string_view name) {
-    const std::string key = std::string(name) + "=\"";
-    for (auto at = text.find(key); at != std::string_view::npos; at = text.find(key, at + 1)) {
-        if (at == 0 || text[at - 1] == ' ') {
-            text.remove_prefix(at + key.size());
-            return std::string(text.substr(0, text.find('"')));
-        }
-    }
-    return {};
-}
 
 Result<PrivateAttribute::Values> PrivateAttribute::values(const Deadline& deadline) const {
     const auto said =

@@ -1,19 +1,14 @@
-// Pacemaker by its command line tools: what an agent loads must not grow by its libraries.
+// A node attribute that lives in pacemaker-attrd alone: changing it aborts no transition, and no
+// CIB brings it back. A node's value ends when the node, or its pacemaker-attrd, leaves.
 #pragma once
 
 #include <twinsite/process/command.hpp>
 
 #include <map>
 #include <string>
-#include <string_view>
 
 namespace twinsite::ocf {
 
-/// What stands in the quotes of the first NAME="..." that begins a word; "" when there is none.
-[[nodiscard]] std::string quoted_value(std::string_view text, std::string_view name);
-
-/// A node attribute that lives in pacemaker-attrd alone: changing it aborts no transition, and no
-/// CIB brings it back. A node's value ends when the node, or its pacemaker-attrd, leaves.
 struct PrivateAttribute {
     /// By node; none is empty.
     using Values = std::map<std::string, std::string>;
