@@ -86,9 +86,11 @@ private:
                 continue;
             }
             const auto differences = TRY(machines_.run(deploy::ask_for_differences(node)));
+            const auto wanted = [this, &name = node](const auto& path) {
+                return machines_.file(name, path);
+            };
             for (const deploy::Rehearsal& each :
-                 deploy::rehearsals(said, node, !trim(differences.out).empty(),
-                                    [&](const auto& path) { return machines_.file(node, path); })) {
+                 deploy::rehearsals(said, node, !trim(differences.out).empty(), wanted)) {
                 const auto output =
                     TRY(machines_.run(each.is_new ? each.look : among_the_others(each.look)));
                 TRY(deploy::judge_rehearsal(each, output, steps_));

@@ -192,6 +192,7 @@ Result<std::optional<network::Claim>>
 Takeover::find_conflict(const Interface& interface, const std::vector<IpAddress>& addresses) {
     const auto all = TRY(adapters_.network.interfaces());
     std::vector<network::LinkAddress> own;
+    own.reserve(all.size());
     for (const Interface& each : all) {
         own.push_back(each.link_address);
     }

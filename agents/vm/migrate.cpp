@@ -156,6 +156,66 @@ void end_block_copy(const Context& context, const DomainIdentity& identity) {
                 ended ? "cancelled" : ended.error().message);
 }
 
+/// Why the guest cannot leave this host. One that an I/O error has paused is resumed first, and
+/// SEEN is then what it has become.
+std::optional<ocf::Outcome> refuse_departure(const Context& context, const Definition& definition,
+                                             Observation& seen) {
+    Judgement judgement = judge(seen);
+    const auto other =
+        other_self(context, definition.identity, &definition, seen, context.request.deadline);
+    if (!other || *other) {
+        return ocf::Outcome::of(
+            ocf::ExitCode::error,
+            fmt::format("not migrated: {}", (other ? runs_as(**other) : other.error()).message));
+    }
+    if (judgement.resumable) {
+        // qemu refuses to migrate it, and no monitor need have run since its storage came back.
+        judgement =
+            resume_if_disks_answer(context, definition, judgement, context.request.deadline);
+        if (judgement.verdict != Verdict::healthy) {
+            return ocf::Outcome::of(ocf::ExitCode::error,
+                                    fmt::format("not migrated: {}", judgement.reason));
+        }
+        seen = observe(context, definition.identity, context.request.deadline);
+    }
+    if (judgement.verdict != Verdict::healthy && judgement.verdict != Verdict::degraded) {
+        return ocf::Outcome::of(judgement.verdict == Verdict::stopped ? ocf::ExitCode::not_running
+                                                                      : ocf::ExitCode::error,
+                                "nothing to migrate: " + judgement.reason);
+    }
+    if (seen.domain.pause == hypervisor::PauseReason::saving) {
+        return ocf::Outcome::of(ocf::ExitCode::error, "not migrated: it " + judgement.reason);
+    }
+    // qemu would wait for its disks until the timeout.
+    if (context.loss.read()) {
+        if (auto answered =
+                probe_disks(context, definition, context.request.deadline, look_timeout);
+            !answered) {
+            return ocf::Outcome::of(ocf::ExitCode::error,
+                                    fmt::format("not migrated: its disks do not answer this host: "
+                                                "{}",
+                                                answered.error().message));
+        }
+    }
+    return std::nullopt;
+}
+
+hypervisor::MigrationRequest request_for(const Settings& settings, const std::string& node,
+                                         const std::string& daemon_uri, bool arrive_paused) {
+    const auto& wishes = settings.migration;
+    return {.daemon_uri = daemon_uri,
+            .migration_uri = memory_uri_for(settings, node),
+            .downtime_ms = wishes.downtime_ms,
+            .bandwidth_mib = wishes.bandwidth_mib,
+            .connections = wishes.connections,
+            .compression = wishes.compression,
+            .tls = wishes.tls,
+            .auto_converge = wishes.auto_converge,
+            .post_copy = wishes.post_copy,
+            .unsafe = wishes.unsafe,
+            .arrive_paused = arrive_paused};
+}
+
 } // namespace
 
 ocf::Outcome VmAgent::migrate_to() {
@@ -174,42 +234,8 @@ ocf::Outcome VmAgent::migrate_to() {
     Observation seen =
         observe_settled(context_, definition->identity,
                         context_.request.deadline.within(context_.clock, look_timeout), true);
-    Judgement judgement = judge(seen);
-    const auto other =
-        other_self(context_, definition->identity, &*definition, seen, context_.request.deadline);
-    if (!other || *other) {
-        return ocf::Outcome::of(
-            ocf::ExitCode::error,
-            fmt::format("not migrated: {}", (other ? runs_as(**other) : other.error()).message));
-    }
-    if (judgement.resumable) {
-        // qemu refuses to migrate it, and no monitor need have run since its storage came back.
-        judgement =
-            resume_if_disks_answer(context_, *definition, judgement, context_.request.deadline);
-        if (judgement.verdict != Verdict::healthy) {
-            return ocf::Outcome::of(ocf::ExitCode::error,
-                                    fmt::format("not migrated: {}", judgement.reason));
-        }
-        seen = observe(context_, definition->identity, context_.request.deadline);
-    }
-    if (judgement.verdict != Verdict::healthy && judgement.verdict != Verdict::degraded) {
-        return ocf::Outcome::of(judgement.verdict == Verdict::stopped ? ocf::ExitCode::not_running
-                                                                      : ocf::ExitCode::error,
-                                "nothing to migrate: " + judgement.reason);
-    }
-    if (seen.domain.pause == hypervisor::PauseReason::saving) {
-        return ocf::Outcome::of(ocf::ExitCode::error, "not migrated: it " + judgement.reason);
-    }
-    // qemu would wait for its disks until the timeout.
-    if (context_.loss.read()) {
-        if (auto answered =
-                probe_disks(context_, *definition, context_.request.deadline, look_timeout);
-            !answered) {
-            return ocf::Outcome::of(ocf::ExitCode::error,
-                                    fmt::format("not migrated: its disks do not answer this host: "
-                                                "{}",
-                                                answered.error().message));
-        }
+    if (auto refusal = refuse_departure(context_, *definition, seen)) {
+        return std::move(*refusal);
     }
     if (auto fits =
             check_target(context_, *definition, node, *daemon_uri, context_.request.deadline)
@@ -220,10 +246,9 @@ ocf::Outcome VmAgent::migrate_to() {
     }
     end_backup(context_, definition->identity);
     end_block_copy(context_, definition->identity);
-    const auto& wishes = context_.settings.migration;
     // In post-copy it runs on the target while its memory is still here.
-    const bool arrive_paused =
-        seen.domain.state == hypervisor::DomainState::running && !wishes.post_copy;
+    const bool arrive_paused = seen.domain.state == hypervisor::DomainState::running &&
+                               !context_.settings.migration.post_copy;
     // Held until the end: what finds the mark without that holder may take it away.
     const auto begun = arrive_paused ? begin_marked_migration(context_, definition->identity)
                                      : Result<FileDescriptor>(FileDescriptor());
@@ -232,20 +257,8 @@ ocf::Outcome VmAgent::migrate_to() {
                                 fmt::format("not migrated: {}", begun.error().message));
     }
     log::notice("migrating domain {} to {}", definition->identity.name, *daemon_uri);
-    const hypervisor::MigrationRequest request{.daemon_uri = *daemon_uri,
-                                               .migration_uri =
-                                                   memory_uri_for(context_.settings, node),
-                                               .downtime_ms = wishes.downtime_ms,
-                                               .bandwidth_mib = wishes.bandwidth_mib,
-                                               .connections = wishes.connections,
-                                               .compression = wishes.compression,
-                                               .tls = wishes.tls,
-                                               .auto_converge = wishes.auto_converge,
-                                               .post_copy = wishes.post_copy,
-                                               .unsafe = wishes.unsafe,
-                                               .arrive_paused = arrive_paused};
     const auto migrated = context_.migrator.migrate(
-        definition->identity, request,
+        definition->identity, request_for(context_.settings, node, *daemon_uri, arrive_paused),
         [&](const hypervisor::MigrationProgress& progress) {
             log::info("migration to {}: {} of {} MiB to go, round {}", node,
                       progress.remaining_bytes >> 20U, progress.total_bytes >> 20U,

@@ -134,7 +134,8 @@ Steps plug(const Fault& fault, const char* action) {
 Steps flap(const Fault& fault) {
     constexpr double half_period = 1.5;
     Steps steps;
-    for (double after = 0; after < fault.lasts; after += 2 * half_period) {
+    for (int cuts = 0; cuts * 2 * half_period < fault.lasts; ++cuts) {
+        const double after = cuts * 2 * half_period;
         steps.push_back({after, {}, "cut " + with_spaces(fault.target)});
         steps.push_back({after + half_period, {}, "join " + with_spaces(fault.target)});
     }
