@@ -243,6 +243,9 @@ Status migrate(LibvirtConnection& connection, const DomainIdentity& identity,
         }
         peer.look();
         supervisor.look(progress);
+        if (!supervisor.in_post_copy() && request.in_vain && request.in_vain()) {
+            break;
+        }
     }
     if (!supervisor.in_post_copy()) {
         supervisor.abort();

@@ -211,6 +211,26 @@ EventResult source_loses_power(Stage& stage) {
     return script.done();
 }
 
+/// Pacemaker fails the LUN over only when migrate_to has ended, which needs the LUN.
+EventResult storage_host_loses_power(Stage& stage) {
+    Script script(stage);
+    await_home(script, seconds(120));
+    const std::string storage = node_of_first_site(stage.plan(), true);
+    const std::string source = node_of_first_site(stage.plan(), false);
+    const auto far = nodes_of(stage.plan(), other_site(stage.plan(), stage.plan().site_of(source)));
+    const Journey journey = depart(script, source, far.back());
+    script.must(script.lab().power(storage, "off"), "pull the plug");
+    script.run(journey.target, fmt::format("pkill -CONT -f '[g]uest={}'", journey.guest));
+    script.await(seconds(30), "the LUN is away",
+                 [&] { return still_heard(stage, {journey.guest}); });
+    script.await(seconds(120), "all guests count",
+                 [&] { return stage.missing_counts(stage.plan().guest_names()); });
+    script.tell(failed_migration(script, journey));
+    script.must(script.lab().power(storage, "on"), "put the plug back");
+    forget_and_go_home(script, journey, journey.target);
+    return script.done();
+}
+
 /// The guest has gone this way before, and is on it again. Pacemaker takes the migrate_from of then
 /// for the one of now (decision 0089).
 Journey depart_again(Script& script) {
@@ -336,6 +356,11 @@ TEST(VmMigrationCut, the_migration_network_breaks_and_the_guest_is_to_stay) {
 
 TEST(VmMigrationCut, the_target_loses_power) {
     play({"vm-target", "the target loses power while a guest migrates to it", target_loses_power});
+}
+
+TEST(VmMigrationCut, the_storage_host_loses_power) {
+    play({"vm-storage", "its LUN's host loses power while a guest migrates",
+          storage_host_loses_power});
 }
 
 TEST(VmMigrationCut, the_source_loses_power) {

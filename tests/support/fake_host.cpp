@@ -256,6 +256,14 @@ Status FakeHost::migrate(const DomainIdentity&, const MigrationRequest& request,
     if (during_migration) {
         during_migration();
     }
+    const TimePoint end = clock_.now() + migration_takes;
+    while (clock_.now() < end || (migration_takes > Milliseconds(0) && !disks_answer)) {
+        if (deadline.passed(clock_) || request.in_vain()) {
+            return fail(ErrorKind::timeout, "the migration was aborted at its deadline");
+        }
+        clock_.pause(Milliseconds(1000));
+        let_happen();
+    }
     if (migration_fails) {
         return fail(*migration_fails);
     }

@@ -67,6 +67,7 @@ public:
     std::optional<Error> resume_fails;
     std::optional<Error> migration_fails;
     std::function<void()> during_migration;
+    Milliseconds migration_takes{}; ///< and for as long as the disks do not answer
     std::optional<Error> mark_fails;
     Result<hypervisor::TargetView> target = hypervisor::TargetView{};
     std::uint64_t free_memory_kib = 1024UL * 1024UL;

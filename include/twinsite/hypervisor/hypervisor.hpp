@@ -5,6 +5,7 @@
 #include <twinsite/base/result.hpp>
 #include <twinsite/hypervisor/domain.hpp>
 
+#include <functional>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -45,6 +46,9 @@ struct MigrationRequest {
     /// qemu_migration.c, qemuMigrationSrcPerformPeer2Peer3: "ddomain could in fact be running on
     /// the dest").
     bool arrive_paused = false;
+    /// Asked about once a second, on the caller's thread, while the migration can be aborted: true
+    /// ends it as if its time were over.
+    std::function<bool()> in_vain{};
 };
 
 /// What is written into a live domain besides the resource's name.
