@@ -215,17 +215,35 @@ EventResult source_loses_power(Stage& stage) {
 EventResult storage_host_loses_power(Stage& stage) {
     Script script(stage);
     await_home(script, seconds(120));
-    const std::string storage = node_of_first_site(stage.plan(), true);
-    const std::string source = node_of_first_site(stage.plan(), false);
-    const auto far = nodes_of(stage.plan(), other_site(stage.plan(), stage.plan().site_of(source)));
-    const Journey journey = depart(script, source, far.back());
+    // Not the DC: a new one would not wait for the migration.
+    const SitePlan& plan = stage.plan();
+    const std::string dc = script.run(stage.observer({}), "crmadmin --dc_lookup --quiet");
+    const std::string near = plan.site_of(std::string(trim(dc)));
+    const auto nodes = nodes_of(plan, other_site(plan, near));
+    const std::string& storage = nodes.front();
+    const auto guests = guests_on(script, nodes.back());
+    if (guests.empty()) {
+        return script.done();
+    }
+    const Journey journey{guests.front(), nodes.back(), nodes_of(plan, near).back()};
+    // With a write under way. Else so small a guest has left before the plug is pulled.
+    script.run(storage, "drbdadm suspend-io all");
+    script.run(journey.target,
+               fmt::format("crm_resource --move -r vm_{} -N {}", journey.guest, journey.target));
+    script.await(seconds(30), "the target waits for it", [&] {
+        return script.lab().on(journey.target, fmt::format("pgrep -f '[g]uest={}'", journey.guest))
+                   ? ""
+                   : "no emulator";
+    });
     script.must(script.lab().power(storage, "off"), "pull the plug");
-    script.run(journey.target, fmt::format("pkill -CONT -f '[g]uest={}'", journey.guest));
     script.await(seconds(30), "the LUN is away",
                  [&] { return still_heard(stage, {journey.guest}); });
     script.await(seconds(120), "all guests count",
                  [&] { return stage.missing_counts(stage.plan().guest_names()); });
-    script.tell(failed_migration(script, journey));
+    const std::string said = failed_migration(script, journey);
+    script.must(said.find("its disks did not answer") != std::string::npos,
+                "the migration was not given up: " + said);
+    script.tell(said);
     script.must(script.lab().power(storage, "on"), "put the plug back");
     forget_and_go_home(script, journey, journey.target);
     return script.done();
