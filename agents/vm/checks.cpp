@@ -1,5 +1,7 @@
 #include "agents/vm/checks.hpp"
 
+#include "agents/vm/observe.hpp"
+
 #include <twinsite/log/log.hpp>
 
 #include <fmt/format.h>
@@ -35,9 +37,7 @@ Result<int> ask_inside(const Context& context, const Definition& definition, uns
 /// Whether the guest does not run its agent now. Not known: false.
 bool agent_is_away(const Context& context, const DomainIdentity& identity,
                    const Deadline& deadline) {
-    const auto live =
-        context.maintenance.live_description(identity, soon(context, deadline))
-            .and_then([](const std::string& xml) { return hypervisor::parse_definition(xml); });
+    const auto live = running_definition(context, identity, soon(context, deadline));
     return live && live->agent_away;
 }
 

@@ -2,6 +2,8 @@
 // file does not point, and a start from the file would lose all of that.
 #include "agents/vm/disks.hpp"
 
+#include "agents/vm/observe.hpp"
+
 #include <twinsite/base/bounded.hpp>
 #include <twinsite/base/text.hpp>
 #include <twinsite/base/vm_attributes.hpp>
@@ -80,10 +82,8 @@ Status check_mark(const ocf::Request& request, const Definition& definition) {
 
 std::vector<DiskDrift> look_at_disks(const Context& context, const Definition& definition,
                                      const Deadline& deadline) {
-    const auto live = context.maintenance.live_description(definition.identity,
-                                                           deadline.within(context.clock, timeout));
     auto running =
-        live ? hypervisor::parse_definition(*live) : Result<Definition>(fail(live.error()));
+        running_definition(context, definition.identity, deadline.within(context.clock, timeout));
     if (!running || running->disks.empty()) {
         return {};
     }

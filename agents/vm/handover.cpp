@@ -9,6 +9,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cctype>
 #include <map>
 
 namespace twinsite::vm {
@@ -96,11 +97,23 @@ bool is_told_to_shut_down(const xml::Element& state) {
 /// The nodes that hold the record, by the target that it names.
 using Handovers = std::map<std::string, std::vector<std::string>>;
 
+/// It goes into an XPath and a URI.
+bool is_node_name(std::string_view name) {
+    return !name.starts_with('-') && std::ranges::all_of(name, [](unsigned char letter) {
+        return std::isalnum(letter) != 0 || letter == '-' || letter == '_' || letter == '.';
+    });
+}
+
 Result<Handovers> open_handovers(const Context& context, const Deadline& deadline) {
     const Holders holders = TRY(record(context).values(deadline));
     Handovers open;
     for (const auto& [holder, target] : holders) {
-        open[target].push_back(holder);
+        if (is_node_name(target)) {
+            open[target].push_back(holder);
+        } else {
+            log::warning("{} of {} names no node, and is ignored", record(context).name,
+                         printable(holder, 64));
+        }
     }
     return open;
 }
@@ -261,9 +274,14 @@ void settle_handover_after_stop(const Context& context, const DomainIdentity& id
         return;
     }
     const Deadline deadline = for_the_cluster(context);
-    Handovers open = open_handovers(context, soon(context, deadline)).value_or(Handovers());
-    open.erase(context.request.node()); // a source that has lost the cluster may yet deliver it
-    for (const auto& [target, holders] : open) {
+    auto open = open_handovers(context, soon(context, deadline));
+    if (!open) {
+        log::warning("whether a migration left it on another host is left to its next start: {}",
+                     open.error().message);
+        return;
+    }
+    open->erase(context.request.node()); // a source that has lost the cluster may yet deliver it
+    for (const auto& [target, holders] : *open) {
         if (const auto settled = settle_after_stop(context, target, identity, deadline); settled) {
             withdraw(context, holders, deadline);
         } else {

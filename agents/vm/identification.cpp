@@ -104,9 +104,7 @@ Result<std::optional<hypervisor::DomainIdentity>> namesake(const Context& contex
         return other;
     }
     // Not started for this resource: somebody else's, unless it lives on the same disks.
-    const auto live =
-        context.maintenance.live_description(other, soon(context, deadline))
-            .and_then([](const std::string& xml) { return hypervisor::parse_definition(xml); });
+    const auto live = running_definition(context, other, soon(context, deadline));
     if (!live || definition == nullptr) {
         return fail(ErrorKind::conflict,
                     fmt::format("libvirt runs another domain {}: whether that is this guest is "

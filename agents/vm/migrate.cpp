@@ -1,4 +1,5 @@
 #include "agents/vm/around_start.hpp"
+#include "agents/vm/disk_outage.hpp"
 #include "agents/vm/handover.hpp"
 #include "agents/vm/identification.hpp"
 #include "agents/vm/observe.hpp"
@@ -24,48 +25,6 @@ using hypervisor::TargetView;
 constexpr Milliseconds poll_interval{300};
 constexpr Milliseconds target_timeout{15000};
 constexpr Milliseconds look_timeout{5000};
-constexpr Milliseconds disk_interval{5000};
-constexpr Milliseconds disk_timeout{2000};
-/// A LUN that is being moved is back by then.
-constexpr Milliseconds outage_timeout{30000};
-
-/// A migration cannot end without the guest's disks, and Pacemaker brings no LUN back before every
-/// action under way has ended: each would wait for the other until the timeout.
-class DiskWatch {
-public:
-    DiskWatch(const Context& context, const Definition& definition)
-        : context_(context)
-        , definition_(definition)
-        , asked_(context.clock.now()) {}
-
-    /// Whether they have been away for too long. Asks them when that is due.
-    bool look() {
-        const TimePoint now = context_.clock.now();
-        if (now - asked_ >= disk_interval) {
-            asked_ = now;
-            const bool answer =
-                probe_disks(context_, definition_, context_.request.deadline, disk_timeout)
-                    .has_value();
-            away_since_ = answer ? std::nullopt : std::optional(away_since_.value_or(now));
-            gave_up_ = away_since_ && now - *away_since_ >= outage_timeout;
-        }
-        return gave_up_;
-    }
-
-    /// Why the migration ended with ERROR.
-    [[nodiscard]] Error explain(const Error& error) const {
-        return gave_up_ ? Error{error.kind, fmt::format("its disks did not answer for {} s",
-                                                        outage_timeout.count() / 1000)}
-                        : error;
-    }
-
-private:
-    const Context& context_;
-    const Definition& definition_;
-    TimePoint asked_;
-    std::optional<TimePoint> away_since_;
-    bool gave_up_ = false;
-};
 
 /// libvirt names what failed, a disk's path say, at the end of its messages.
 std::string keep_end(const std::string& text, std::size_t limit) {
@@ -299,9 +258,9 @@ ocf::Outcome VmAgent::migrate_to() {
                                 fmt::format("not migrated: {}", begun.error().message));
     }
     log::notice("migrating domain {} to {}", definition->identity.name, *daemon_uri);
-    DiskWatch disks(context_, *definition);
+    DiskOutage outage(context_, *definition, seen);
     auto request = request_for(context_.settings, node, *daemon_uri, arrive_paused);
-    request.in_vain = [&disks] { return disks.look(); };
+    request.in_vain = [&outage] { return outage.look(); };
     const auto migrated = context_.migrator.migrate(
         definition->identity, request,
         [&](const hypervisor::MigrationProgress& progress) {
@@ -311,8 +270,9 @@ ocf::Outcome VmAgent::migrate_to() {
         },
         context_.request.deadline.before(hypervisor::abort_timeout + look_timeout));
     if (!migrated) {
-        return after_failed_migration(context_, *definition, disks.explain(migrated.error()), node,
-                                      *daemon_uri);
+        const Error why{migrated.error().kind,
+                        outage.found() ? DiskOutage::sentence() : migrated.error().message};
+        return after_failed_migration(context_, *definition, why, node, *daemon_uri);
     }
     context_.note.remove();
     context_.migration.remove();

@@ -53,6 +53,12 @@ Observation observe(const Context& context, const DomainIdentity& identity,
     return seen;
 }
 
+Result<Definition> running_definition(const Context& context, const DomainIdentity& identity,
+                                      const Deadline& deadline) {
+    return hypervisor::parse_definition(
+        TRY(context.maintenance.live_description(identity, deadline)));
+}
+
 std::string copied_from(const Context& context, const DomainIdentity& identity) {
     const auto other = context.processes.copied_from(identity, context.request.resource());
     const auto own =

@@ -1,3 +1,4 @@
+#include "agents/vm/disk_outage.hpp"
 #include "agents/vm/disks.hpp"
 #include "agents/vm/handover.hpp"
 #include "agents/vm/identification.hpp"
@@ -64,28 +65,50 @@ bool ask(const Context& context, const DomainIdentity& identity, hypervisor::Shu
     return asked.has_value();
 }
 
+/// One of the harder ways.
+Status force(const Context& context, StopStep step, const DomainIdentity& identity,
+             const Deadline& deadline) {
+    const auto told = [&](const Status& status, const char* what) {
+        log::notice("{} of domain {}{}", what, identity.name,
+                    status ? "" : ": " + status.error().message);
+        return status;
+    };
+    using hypervisor::DestroyMode;
+    using hypervisor::KillMode;
+    switch (step) {
+    case StopStep::destroy_gently:
+        return told(context.hypervisor.destroy(identity, DestroyMode::gently, deadline), "destroy");
+    case StopStep::destroy_firmly:
+        return told(context.hypervisor.destroy(identity, DestroyMode::firmly, deadline),
+                    "forced destroy");
+    case StopStep::terminate_process:
+        return told(context.processes.signal(identity, KillMode::terminate), "SIGTERM");
+    default:
+        return told(context.processes.signal(identity, KillMode::kill), "SIGKILL");
+    }
+}
+
+void take_by_force(const Context& context, StopStep step, const DomainIdentity& identity,
+                   const StopSchedule& schedule, StopProgress& progress, const Deadline& end) {
+    const bool first = !progress.destroying_since;
+    progress.destroying_since = progress.destroying_since.value_or(progress.elapsed);
+    progress.killed |= step == StopStep::kill_process;
+    // Never the last of the time: the next way must have its turn.
+    const Deadline rung =
+        end.within(context.clock, std::min(std::max(schedule.reserve / 3, call_timeout),
+                                           end.left(context.clock) / 2));
+    const Status forced = force(context, step, identity, rung);
+    const bool refused = !forced && forced.error().kind != ErrorKind::timeout &&
+                         forced.error().kind != ErrorKind::unreachable;
+    progress.ways_refused += refused ? 1 : 0;
+    context.clock.pause(first ? first_look_after_force : poll_interval);
+}
+
 void take(const Context& context, StopStep step, const DomainIdentity& identity,
           const Definition* definition, const StopSchedule& schedule, StopProgress& progress,
           const Deadline& end) {
     hypervisor::Hypervisor& hypervisor = context.hypervisor;
     const Deadline soon = end.within(context.clock, call_timeout);
-    // Never the last of the time: the next way must have its turn.
-    const Deadline rung =
-        end.within(context.clock, std::min(std::max(schedule.reserve / 3, call_timeout),
-                                           end.left(context.clock) / 2));
-    const auto harder = [&](const Status& status, const char* what) {
-        log::notice("{} of domain {}{}", what, identity.name,
-                    status ? "" : ": " + status.error().message);
-        const bool refused = !status && status.error().kind != ErrorKind::timeout &&
-                             status.error().kind != ErrorKind::unreachable;
-        progress.ways_refused += refused ? 1 : 0;
-    };
-    const bool hard = step == StopStep::destroy_gently || step == StopStep::destroy_firmly ||
-                      step == StopStep::terminate_process || step == StopStep::kill_process;
-    const bool first_force = hard && !progress.destroying_since;
-    if (first_force) {
-        progress.destroying_since = progress.elapsed;
-    }
     switch (step) {
     case StopStep::done:
     case StopStep::give_up:
@@ -121,21 +144,13 @@ void take(const Context& context, StopStep step, const DomainIdentity& identity,
         }
         break;
     case StopStep::destroy_gently:
-        harder(hypervisor.destroy(identity, hypervisor::DestroyMode::gently, rung), "destroy");
-        break;
     case StopStep::destroy_firmly:
-        harder(hypervisor.destroy(identity, hypervisor::DestroyMode::firmly, rung),
-               "forced destroy");
-        break;
     case StopStep::terminate_process:
-        harder(context.processes.signal(identity, hypervisor::KillMode::terminate), "SIGTERM");
-        break;
     case StopStep::kill_process:
-        progress.killed = true;
-        harder(context.processes.signal(identity, hypervisor::KillMode::kill), "SIGKILL");
-        break;
+        take_by_force(context, step, identity, schedule, progress, end);
+        return;
     }
-    context.clock.pause(first_force ? first_look_after_force : poll_interval);
+    context.clock.pause(poll_interval);
 }
 
 /// The ladder alone.
@@ -150,6 +165,7 @@ ocf::Outcome end_domain(const Context& context, const DomainIdentity& identity,
                        .timeout = context.settings.shutdown_timeout},
                       deadline.left(context.clock));
     StopProgress progress;
+    std::optional<DiskOutage> outage;
     for (;;) {
         const Observation seen = observe(context, identity, deadline);
         progress.elapsed = std::chrono::duration_cast<Milliseconds>(context.clock.now() - began);
@@ -162,6 +178,14 @@ ocf::Outcome end_domain(const Context& context, const DomainIdentity& identity,
         }
         if (step == StopStep::give_up) {
             return ocf::Outcome::of(ocf::ExitCode::error, what_holds(seen));
+        }
+        if (step == StopStep::wait && definition != nullptr && !progress.disks_gone) {
+            progress.disks_gone =
+                (outage ? *outage : outage.emplace(context, *definition, seen)).look();
+            if (progress.disks_gone) {
+                log::warning("domain {} cannot shut down: {}", identity.name,
+                             DiskOutage::sentence());
+            }
         }
         take(context, step, identity, definition, schedule, progress,
              Deadline(began + schedule.end));

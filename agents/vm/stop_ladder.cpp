@@ -15,7 +15,7 @@ constexpr Milliseconds largest_reserve{30000};
 
 /// How long a harder way may take before the next: a third of the reserve each.
 unsigned rung(const StopSchedule& schedule, const StopProgress& progress) {
-    if (schedule.kill) {
+    if (schedule.kill || progress.disks_gone) {
         return 2;
     }
     const Milliseconds since =
@@ -86,7 +86,8 @@ StopStep on_paused(const StopSchedule& schedule, const StopProgress& progress,
 
 StopStep on_domain(const StopSchedule& schedule, const StopProgress& progress,
                    const Observation& seen) {
-    if (progress.destroying_since || progress.elapsed >= schedule.destroy_from) {
+    if (progress.destroying_since || progress.disks_gone ||
+        progress.elapsed >= schedule.destroy_from) {
         return harder(schedule, progress, seen);
     }
     switch (seen.domain.state) {

@@ -45,6 +45,7 @@ struct StopProgress {
     bool woken = false;
     std::optional<Milliseconds> destroying_since{}; ///< the first harder step
     bool killed = false;                            ///< the process got its SIGKILL
+    bool disks_gone = false;                        ///< meanwhile: as StopWishes::kill
     unsigned ways_refused = 0; ///< of the harder ways: refused at once, so not worth their time
 };
 

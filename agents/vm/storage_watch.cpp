@@ -13,12 +13,7 @@ namespace twinsite::vm {
 
 namespace {
 
-/// qemu asks its iSCSI servers every 5 s; one question may be lost.
-constexpr Milliseconds suspicious_silence{8000};
 constexpr Milliseconds disk_timeout{2000};
-/// A LUN that moves is back by then, and is no news; and Pacemaker waits long for a degraded
-/// monitor that another DC cancels (decision 0051).
-constexpr Milliseconds worth_telling{30000};
 /// A busy host needs long to start anything.
 constexpr Milliseconds host_timeout{20000};
 /// libiscsi tries again after at most 30 s (iscsi_reconnect() in lib/connect.c).
@@ -55,9 +50,7 @@ bool lacks_a_connection(const Context& context, const Definition& definition,
     if (seen.process != Answer::present) {
         return false;
     }
-    auto running =
-        context.maintenance.live_description(definition.identity, deadline)
-            .and_then([](const std::string& xml) { return hypervisor::parse_definition(xml); });
+    auto running = running_definition(context, definition.identity, deadline);
     if (!running) {
         log::info("which disks the guest has is not known: {}", running.error().message);
         return false;
@@ -230,7 +223,9 @@ Judgement watch_storage(const Context& context, const Definition& definition,
     if (loss.given_up) {
         return {Verdict::failed, how_long + ", but open on others: it is restarted there"};
     }
-    if (paused || lasted < worth_telling) {
+    // A move is no news; and Pacemaker waits long for a degraded monitor that another DC cancels
+    // (decision 0051).
+    if (paused || lasted < longest_lun_move) {
         return judgement;
     }
     return {Verdict::degraded, fmt::format("{}: {}", how_long, answered.error().message)};

@@ -5,6 +5,11 @@
 
 namespace twinsite::vm {
 
+/// qemu asks its iSCSI servers every 5 s; one question may be lost.
+inline constexpr Milliseconds suspicious_silence{8000};
+/// A LUN that is being moved is back by then.
+inline constexpr Milliseconds longest_lun_move{30000};
+
 /// WITH_MEDIA: as a start needs them. A running guest may have others in its drives by now.
 [[nodiscard]] Status probe_disks(const Context& context, const Definition& definition,
                                  const Deadline& deadline, Milliseconds timeout_per_disk,

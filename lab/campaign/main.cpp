@@ -32,6 +32,7 @@ struct Options {
     std::string logs;
     unsigned timeout = 660; ///< a failed start is forgotten after 600 s (failure-timeout)
     unsigned shrink = 0;
+    unsigned keep_pause = 0;
     bool attach = false;
 };
 
@@ -99,6 +100,8 @@ private:
             keep_logs(**stage, round);
             start_afresh();
             round.fewest = fewest_of(round.result);
+        } else if (options_.keep_pause != 0 && round.result.longest_pause() > options_.keep_pause) {
+            keep_logs(**stage, round);
         }
         campaign_.rounds.push_back(std::move(round));
         save();
@@ -146,16 +149,12 @@ private:
     }
 
     static void tell(const RoundResult& result) {
-        double pause = 0;
-        for (const auto& [guest, report] : result.guests) {
-            pause = std::max(pause, report.longest_pause);
-        }
         for (const std::string& note : result.notes) {
             fmt::print("     {}\n", note);
         }
         fmt::print(
             "     {:.0f} s, home {:.0f} s after the repair, longest pause of a VM {:.0f} s\n",
-            result.seconds, result.home_after, pause);
+            result.seconds, result.home_after, result.longest_pause());
         for (const Finding& finding : result.findings) {
             fmt::print("     FAILED, {}: {}\n", name_of(finding.kind), finding.text);
         }
@@ -213,6 +212,8 @@ int main(int argc, char** argv) {
     app.add_option("--build", options.build, "The build tree whose programs are tried");
     app.add_option("--json", options.json_file, "Write the result there, after each round");
     app.add_option("--logs", options.logs, "Keep the nodes' logs of failing rounds there");
+    app.add_option("--keep-pause", options.keep_pause,
+                   "Keep the logs, too, when a VM stood still for more seconds");
     app.add_flag("--attach", options.attach, "Play on the lab that is up, and leave it up");
     try {
         app.parse(argc, argv);

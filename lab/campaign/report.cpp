@@ -62,6 +62,7 @@ nlohmann::ordered_json json_of(const PlayedRound& round) {
                                {"faults", to_text(round.result.faults)},
                                {"seconds", round.result.seconds},
                                {"home_after", round.result.home_after},
+                               {"longest_pause", round.result.longest_pause()},
                                {"findings", nlohmann::ordered_json::array()}};
     for (const Finding& finding : round.result.findings) {
         one["findings"].push_back({{"kind", name_of(finding.kind)}, {"text", finding.text}});

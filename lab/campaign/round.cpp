@@ -54,6 +54,14 @@ bool RoundResult::has(Finding::Kind kind) const {
                        [&](const Finding& finding) { return finding.kind == kind; });
 }
 
+double RoundResult::longest_pause() const {
+    double pause = 0;
+    for (const auto& [guest, report] : guests) {
+        pause = std::max(pause, report.longest_pause);
+    }
+    return pause;
+}
+
 RoundResult play_round(Stage& stage, const std::vector<Fault>& faults, Milliseconds timeout) {
     const TimePoint began = stage.now();
     RoundResult result;

@@ -29,6 +29,8 @@ struct RoundResult {
     std::vector<std::string> notes; ///< orders that were refused: no failure, but worth reading
 
     [[nodiscard]] bool has(Finding::Kind kind) const;
+    /// Of any guest, in seconds.
+    [[nodiscard]] double longest_pause() const;
 };
 
 /// Strikes on a lab where all is at home. After TIMEOUT without coming home a hand is needed, and

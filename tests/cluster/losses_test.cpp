@@ -4,6 +4,8 @@
 #include "lab/scenario/sites.hpp"
 #include "tests/cluster/policies.hpp"
 
+#include <twinsite/base/text.hpp>
+
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 
@@ -123,6 +125,44 @@ EventResult storage_of_a_living_host(Stage& stage) {
     must_not_be_fenced(script, before);
     script.must_not_restart();
     return script.done();
+}
+
+/// Pacemaker fails the LUN over only when the stop has ended, which needs the LUN.
+EventResult storage_host_dies_in_a_shutdown(Stage& stage) {
+    Script script(stage);
+    await_home(script, seconds(120));
+    // Not the DC: a new one would not wait for the stop.
+    const SitePlan& plan = stage.plan();
+    const std::string dc(trim(script.run(stage.observer({}), "crmadmin --dc_lookup --quiet")));
+    const auto nodes = nodes_of(plan, other_site(plan, plan.site_of(dc)));
+    const auto guests = guests_on(script, nodes.back());
+    if (guests.empty()) {
+        return script.done();
+    }
+    const auto set = [&](const std::string& words) {
+        script.run(dc, fmt::format("crm_resource -r vm_{} {}", guests.front(), words));
+    };
+    set("-p shutdown_timeout -v 0"); // the guest ignores the request
+    await_settled(script, dc);
+    set("--meta -p target-role -v Stopped");
+    script.await(seconds(30), "its stop has begun", [&] {
+        return script.lab().on(nodes.back(), "pgrep -f '[t]winsite/vm stop'") ? "" : "no agent";
+    });
+    power_all(script, {nodes.front()}, "off");
+    script.await(seconds(30), "the LUN is away", [&] { return still_heard(stage, guests); });
+    script.await(seconds(80), "the other guests count",
+                 [&] { return stage.missing_counts(guests_besides(plan, {guests.front()})); });
+    script.tell(script.run(nodes.back(), "grep 'cannot shut down' /var/log/pacemaker/*.log"));
+    set("-p shutdown_timeout -v 3");
+    set("--meta -d target-role");
+    power_all(script, {nodes.front()}, "on");
+    await_home(script, seconds(300));
+    return script.done();
+}
+
+TEST_F(KeepHome, a_storage_host_dies_while_a_guest_shuts_down) {
+    play({"keep-home-shutdown", "its LUN's host loses power while a guest shuts down",
+          storage_host_dies_in_a_shutdown});
 }
 
 TEST_F(KeepHome, the_storage_of_a_living_host_fails) {

@@ -26,6 +26,18 @@ protected:
     }
     void give(Milliseconds timeout) { set("CRM_meta_timeout", std::to_string(timeout.count())); }
 
+    /// The LUN's host dies AFTER this time, and the LUN is away for so long.
+    void take_disks_away(Milliseconds after, Milliseconds lasting = std::chrono::hours(1)) {
+        host.later(after, [this] {
+            host.disks_answer = false;
+            host.silence_of_disks = std::nullopt;
+        });
+        host.later(after + lasting, [this] {
+            host.disks_answer = true;
+            host.silence_of_disks = Milliseconds(0);
+        });
+    }
+
     ocf::Outcome perform(const std::string& action) {
         const TimePoint began = clock.now();
         auto request = ocf::parse_request(description(), action, environment, clock);

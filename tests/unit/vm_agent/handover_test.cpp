@@ -144,7 +144,7 @@ TEST_F(Handover, a_guest_stays_unless_its_target_was_told) {
 TEST_F(Handover, a_migration_does_not_keep_pacemaker_from_bringing_its_lun_back) {
     give(Milliseconds(300000));
     host.migration_takes = Milliseconds(200000);
-    host.later(Milliseconds(10000), [this] { host.disks_answer = false; });
+    take_disks_away(Milliseconds(10000));
     EXPECT_THAT(perform("migrate_to").reason, HasSubstr("its disks did not answer for 30 s"));
     EXPECT_LT(took, Milliseconds(50000));
 }
@@ -153,10 +153,23 @@ TEST_F(Handover, a_lun_that_moves_now_and_then_ends_no_migration) {
     give(Milliseconds(300000));
     host.migration_takes = Milliseconds(200000);
     for (const int second : {10, 50, 90}) {
-        host.later(Milliseconds(second * 1000), [this] { host.disks_answer = false; });
-        host.later(Milliseconds((second + 28) * 1000), [this] { host.disks_answer = true; });
+        take_disks_away(Milliseconds(second * 1000), Milliseconds(28000));
     }
     EXPECT_EQ(perform("migrate_to").code, ExitCode::success);
+}
+
+TEST_F(Handover, a_target_that_is_slow_to_log_in_to_ends_no_migration) {
+    give(Milliseconds(300000));
+    host.migration_takes = Milliseconds(200000);
+    host.probe_takes = Milliseconds(4000);
+    EXPECT_EQ(perform("migrate_to").code, ExitCode::success);
+}
+
+TEST_F(Handover, a_value_that_names_no_node_reaches_no_tool) {
+    host.end_guest();
+    values["c"] = "x'] | //*[@id='y";
+    EXPECT_EQ(perform("start").code, ExitCode::success);
+    EXPECT_THAT(host.done, ::testing::Not(::testing::Contains(HasSubstr("@id='y"))));
 }
 
 TEST_F(Handover, a_stop_on_the_source_has_pacemaker_find_the_guest) {

@@ -50,6 +50,23 @@ TEST_F(Stop, a_guest_that_ignores_everything_is_destroyed_within_the_deadline) {
     EXPECT_LT(took, Milliseconds(85000));
 }
 
+TEST_F(Stop, does_not_keep_pacemaker_from_bringing_the_lun_back) {
+    give(Milliseconds(600000));
+    take_disks_away(Milliseconds(10000));
+    expect_stopped();
+    EXPECT_EQ(host.done.back(), "SIGKILL");
+    EXPECT_LT(took, Milliseconds(50000));
+}
+
+TEST_F(Stop, a_slow_shutdown_outlasts_a_move_of_the_lun_and_a_probe_that_fails) {
+    give(Milliseconds(600000));
+    host.obeys[ShutdownMode::agent] = Milliseconds(200000);
+    take_disks_away(Milliseconds(10000), Milliseconds(28000));
+    host.later(Milliseconds(60000), [this] { host.disks_answer = false; });
+    expect_stopped();
+    EXPECT_EQ(host.done, (std::vector<std::string>{"ask by agent"}));
+}
+
 TEST_F(Stop, the_admin_says_how_long_a_guest_may_take) {
     set("shutdown_timeout", "4");
     expect_stopped();
