@@ -81,6 +81,7 @@ inline void describe_backups(CLI::App& app, Arguments& all) {
 inline void describe_far_ends(CLI::App& app, Arguments& all) {
     app.add_subcommand("session")->group("")->callback([&all] { all.action = run_session; });
     for (const auto& [name, run] : {std::pair("end-disk-move", &run_end_disk_move),
+                                    std::pair("stand-by-disk-move", &run_stand_by_disk_move),
                                     std::pair("record-disk-move", &run_record_disk_move)}) {
         runs(app.add_subcommand(name)->group(""), all, run, all.move.name)
             ->add_option("VM", all.move.name)

@@ -58,6 +58,8 @@ Exit run_restore(const Options& options, const RestoreOptions& how);
 Exit run_session();
 /// Completes the move of a disk of VM, or gives it up.
 Exit run_end_disk_move(const Options& options, const std::string& vm);
+/// The same, unless another node does so soon.
+Exit run_stand_by_disk_move(const Options& options, const std::string& vm);
 /// Writes the new disk into this node's files.
 Exit run_record_disk_move(const Options& options, const std::string& vm);
 

@@ -155,7 +155,8 @@ private:
         plan.host = TRY(find_host());
         // It outlives this process, should that be killed.
         Session guard = TRY(session_with(own_name()));
-        Status moved = copy_and_switch(plan, to, guard);
+        std::optional<Session> standby;
+        Status moved = copy_and_switch(plan, to, guard, standby);
         if (!moved) {
             const auto ended = end_disk_move(topology_, progress_, *vm_);
             const std::string outcome = ended ? *ended : ended.error().message;
@@ -166,11 +167,14 @@ private:
                 moved.error().message += "; " + outcome;
             }
         }
-        static_cast<void>(guard.commit()); // at worst it finds nothing to do
+        // At worst they find nothing to do.
+        static_cast<void>(guard.commit());
+        static_cast<void>(standby && standby->commit());
         return moved;
     }
 
-    Status copy_and_switch(const site::DiskMove& plan, const NamedDisk& to, Session& guard) {
+    Status copy_and_switch(const site::DiskMove& plan, const NamedDisk& to, Session& guard,
+                           std::optional<Session>& standby) {
         const std::string& device = plan.device;
         const site::Xml disk =
             site::moved_disk(*site::disk_called(domain_, device), plan, *to.lun, *to.volume);
@@ -184,6 +188,9 @@ private:
                                 "--synchronous-writes"}),
                          site::to_text(disk)));
         TRY(await_copy(host, device, guard));
+        if (auto second = stand_by(plan.host)) { // a move can do without
+            standby.emplace(*std::move(second));
+        }
         Switchover switchover(topology_, progress_, host, domain_, plan);
         TRY(switchover.begin());
         const std::string outcome = TRY(switchover.end());
@@ -193,6 +200,20 @@ private:
         }
         progress_.end(outcome + ".");
         return {};
+    }
+
+    /// Another node, that ends the switch should this one die. Best the guest's HOST: it needs no
+    /// ssh to give a move up.
+    Result<Session> stand_by(const std::string& host) const {
+        const auto live = TRY(look_at_cluster());
+        const auto other = std::ranges::find_if(topology_.nodes, [&](const site::Node& node) {
+            const site::NodeState* state = live.state.node(node.name);
+            return node.name != host && node.compute && state != nullptr && state->online;
+        });
+        const bool beside = host == own_name() && other != topology_.nodes.end();
+        Session session = TRY(session_with(beside ? other->name : host));
+        TRY(session.defer({"twinsite", "stand-by-disk-move", "--", name_}, head_start));
+        return session;
     }
 
     /// The <mirror> that DEVICE has while it is copied.

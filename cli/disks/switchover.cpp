@@ -26,6 +26,8 @@ using Phase = site::DiskMove::Phase;
 /// For a node that does not answer to be fenced.
 constexpr std::chrono::minutes to_be_fenced{5};
 constexpr Milliseconds to_answer{45000};
+/// Shorter than while it is copied: a guest is paused.
+constexpr Milliseconds longest_silence_in_switch = to_answer + std::chrono::seconds(15);
 constexpr Milliseconds between_looks{500};
 
 bool is_down(const Result<Live>& live, const std::string& name) {
@@ -163,6 +165,7 @@ Status Switchover::begin() {
     if (!TRY(guest_is(session_, domain_, "running"))) {
         return fail(ErrorKind::conflict, move_.vm + " was paused or stopped meanwhile");
     }
+    TRY(session_.limit_silence(longest_silence_in_switch));
     TRY(enter(Phase::switching));
     progress_.doing(move_.host, "pause " + move_.vm);
     TRY(session_.execute(virsh("suspend", domain_)));
@@ -269,6 +272,16 @@ Exit run_end_disk_move(const Options& options, const std::string& vm) {
         const site::Vm* known = TRY(find_vm(topology, vm));
         return end_disk_move(topology, Progress(options), *known).map([](const std::string&) {});
     });
+}
+
+Exit run_stand_by_disk_move(const Options& options, const std::string& vm) {
+    SystemClock clock;
+    const bool ended =
+        poll_until(clock, Deadline::after(clock, head_start), 4 * between_looks, [&] {
+            const auto move = move_in_cluster(vm);
+            return move && (!*move || (*move)->phase == Phase::moved);
+        });
+    return ended ? Exit::fine : run_end_disk_move(options, vm);
 }
 
 Exit run_record_disk_move(const Options& options, const std::string& vm) {

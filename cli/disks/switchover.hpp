@@ -9,8 +9,10 @@
 
 namespace twinsite::cli {
 
-/// A guest may be paused, and wait for another command to take over.
+/// Then a command that copies a disk counts as dead, and another may take over.
 inline constexpr std::chrono::minutes longest_silence_in_move{3};
+/// Of the command's own node, which is known to reach all others, over the one that stands by.
+inline constexpr std::chrono::seconds head_start{10};
 
 /// With HOST, once what a command that was killed still does for VM there has ended.
 Result<Session> session_for_move(const std::string& host, const std::string& vm);
