@@ -10,6 +10,9 @@
 # It has a driver of its own for a virtio disk (virtio 1.0, the legacy interface), which sleeps until the
 # disk has answered. The BIOS serves other disks, but it spins: four guests whose disks stand still would
 # take the machine from the clusters that are to help them.
+#
+# With JOURNAL each number is first written to a sector of its own, by the virtio driver: lab/node/journal
+# compares such a disk block by block.
 
         .code16
         .set    buffer, 0x8000
@@ -76,10 +79,25 @@ _start:
 again:
         movl    0x46c, %ebx             # BIOS tick counter
         pushl   %ebx
+.ifdef JOURNAL
+        movw    $1, sector
+.endif
         movb    $0x42, %ah              # extended read
         movw    $read_text, %bp
         call    transfer
         incl    buffer
+.ifdef JOURNAL
+        imulw   $131, buffer, %ax
+        andw    $2047, %ax
+        cmpw    $2, %ax                 # not over this program or its counter
+        jb      count
+        movw    %ax, sector
+        movw    $0x4300, %ax
+        movw    $write_text, %bp
+        call    transfer
+        movw    $1, sector
+count:
+.endif
         movw    $0x4300, %ax            # extended write, no verify
         movw    $write_text, %bp
         call    transfer
@@ -191,7 +209,7 @@ packet:         .byte 16, 0
                 .word buffer, 0
                 .quad 1                 # the second of the disk
 request:        .long 0, 0
-                .quad 1
+sector:         .quad 1
 descriptors:    .long request, 0
                 .long 16
                 .word 1, 1              # and the next

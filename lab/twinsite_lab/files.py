@@ -17,14 +17,14 @@ TIME_ZONES = ("Europe/Berlin", "Asia/Kolkata", "America/St_Johns", "UTC")
 NAMES = uuid.UUID("4b4c8f0a-6f0c-4a1e-9c55-77e1ab000000")
 
 
-def guest_image():
-    """The 512 bytes of lab/guest/counter.S."""
+def guest_image(name="counter", *options):
+    """The 512 bytes of lab/guest/counter.S, which nodes find in /lab/state/guest."""
     folder = STATE / "guest"
     folder.mkdir(parents=True, exist_ok=True)
-    run("as", "--32", "-o", folder / "counter.o", SOURCE / "guest" / "counter.S")
-    run("ld", "-m", "elf_i386", "-Ttext", "0x7c00", "--oformat", "binary", "-o", folder / "counter.bin",
-        folder / "counter.o")  # fmt: skip
-    return (folder / "counter.bin").read_bytes()
+    compiled, image = folder / f"{name}.o", folder / f"{name}.bin"
+    run("as", "--32", *options, "-o", compiled, SOURCE / "guest" / "counter.S")
+    run("ld", "-m", "elf_i386", "-Ttext", "0x7c00", "--oformat", "binary", "-o", image, compiled)
+    return image.read_bytes()
 
 
 def guests_on(layout, volume):
@@ -52,6 +52,7 @@ def make_empty(path, size):
 def make_disks(layout, empty):
     """Both halves of a mirror begin as the same bytes: every guest's boot sector in its slice. EMPTY: as bought."""
     image = guest_image()
+    guest_image("journal", "--defsym", "JOURNAL=1")
     (STATE / "disks").mkdir(parents=True, exist_ok=True)
     for name, volume in layout.volumes.items():
         for node in volume.nodes:

@@ -6,16 +6,16 @@ namespace twinsite::lab {
 
 using std::chrono::seconds;
 
-void install_guests(Script& script) {
+void install_guests(Script& script, const std::string& image) {
     const SitePlan& plan = script.stage().plan();
     for (const auto& [name, guest] : plan.guests) {
         script.run(plan.home_replica(guest.lun),
                    fmt::format("offset=$(sed -n \"s/.*<slice.*offset='\\([0-9]*\\)'.*/\\1/p\" "
-                               "/etc/twinsite/vm/{0}.xml) && dd if=/lab/state/guest/counter.bin "
+                               "/etc/twinsite/vm/{0}.xml) && {2} | dd bs=1M iflag=fullblock "
                                "of=$(jq -r '.luns.{1} | (.volumes.{0} // .mirror).device' "
                                "/etc/twinsite/topology.json) oflag=seek_bytes seek=$offset "
                                "conv=notrunc,fsync status=none",
-                               name, guest.lun));
+                               name, guest.lun, image));
     }
     for (const std::string& node : plan.node_names) {
         script.run(node, "for guest in $(virsh list --name); do virsh reset $guest; done");

@@ -8,8 +8,8 @@
 
 namespace twinsite::lab {
 
-/// An installer's work: the disks were empty.
-void install_guests(Script& script);
+/// An installer's work: the disks were empty. The shell line IMAGE prints what goes on each.
+void install_guests(Script& script, const std::string& image = "cat /lab/state/guest/counter.bin");
 /// On the admin's node. What it prints becomes part of the report.
 void type(Script& script, const std::string& command);
 /// `twinsite ARGUMENTS --yes` fails, and says WORDS.
