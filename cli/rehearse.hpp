@@ -13,8 +13,11 @@ struct RehearseOptions {
     std::string events;   ///< a file; "": every single failure
     bool all = false;     ///< pairs of failures, too
     unsigned campaign_minutes = 0;
-    std::vector<std::string> policies; ///< none: the topology's
-    std::string report;                ///< a page to write
+    std::vector<std::string> policies;  ///< none: the topology's
+    std::string guest_image;            ///< a raw disk image; "": tiny guests
+    std::vector<std::string> guest_vms; ///< that boot it; none: all
+    unsigned guest_mib = 256;           ///< their memory
+    std::string report;                 ///< a page to write
     bool dry_run = false;
 };
 

@@ -21,6 +21,15 @@ inline CLI::App* describe_rehearse(CLI::App& app, RehearseOptions& how) {
         ->check(CLI::IsMember({"keep-home", "majority", "arbitrated"}))
         ->delimiter(',')
         ->allow_extra_args(false);
+    auto* image = command->add_option("--guest-image", how.guest_image,
+                                      "VMs boot this raw image of a Linux, not a tiny guest");
+    command->add_option("--guest-vm", how.guest_vms, "Only these do")
+        ->delimiter(',')
+        ->allow_extra_args(false)
+        ->needs(image);
+    command->add_option("--guest-mib", how.guest_mib, "Their memory in MiB; by default 256")
+        ->check(CLI::Range(32U, 65536U))
+        ->needs(image);
     command->add_option("--report", how.report, "Write a page of HTML there");
     command->add_flag("--dry-run", how.dry_run, "Only list the events, and what is scaled down");
     return command;

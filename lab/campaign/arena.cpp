@@ -29,7 +29,7 @@ Result<Stage*> Arena::ready() {
         }
     }
     const Status home = stage_->wait(
-        seconds(300), [this] { return stage_->missing_at_home(stage_->observer({})); });
+        seconds(300) + to_boot_, [this] { return stage_->missing_at_home(stage_->observer({})); });
     if (!home) {
         return fail(home.error().kind, "the lab is not at home: " + home.error().message);
     }

@@ -13,10 +13,13 @@ namespace twinsite::lab {
 class Arena {
 public:
     /// OPTIONS: of `lab up`. With ATTACH the lab that is up is used, and never thrown away.
-    Arena(std::filesystem::path build, std::vector<std::string> options, bool attach)
+    /// TO_BOOT: what guests may need beyond the tiny one's time.
+    Arena(std::filesystem::path build, std::vector<std::string> options, bool attach,
+          Milliseconds to_boot = {})
         : build_(std::move(build))
         , options_(std::move(options))
-        , attach_(attach) {}
+        , attach_(attach)
+        , to_boot_(to_boot) {}
 
     /// A lab where all is at home.
     Result<Stage*> ready();
@@ -29,6 +32,7 @@ private:
     std::filesystem::path build_;
     std::vector<std::string> options_;
     bool attach_;
+    Milliseconds to_boot_;
     std::unique_ptr<LabControl> lab_;
     std::unique_ptr<Stage> stage_;
 };

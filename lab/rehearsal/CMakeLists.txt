@@ -1,5 +1,5 @@
 twinsite_library(lab_rehearsal
-  SOURCES comparison.cpp drill.cpp incident.cpp miniature.cpp report.cpp report_html.cpp
+  SOURCES comparison.cpp drill.cpp guest_image.cpp incident.cpp miniature.cpp report.cpp report_html.cpp
   LINK twinsite_lab_campaign twinsite_site
   PRIVATE nlohmann_json::nlohmann_json)
 twinsite_program(twinsite_rehearse OUTPUT twinsite-rehearse ${lab_programs} SOURCES main.cpp rehearsal.cpp

@@ -40,11 +40,13 @@ void record_guests(Stage& stage, TimePoint began, PlayedEvent& event) {
 
 class Drill {
 public:
-    Drill(Stage& stage, const site::Topology& topology, const Incident& incident)
+    Drill(Stage& stage, const site::Topology& topology, const Incident& incident,
+          Milliseconds to_boot)
         : stage_(stage)
         , script_(stage)
         , topology_(topology)
         , incident_(incident)
+        , to_boot_(to_boot)
         , event_{incident.name, incident.title()} {}
 
     PlayedEvent run() {
@@ -166,7 +168,7 @@ private:
         const Milliseconds known(std::max(times.noticed_ms(), times.ended_ms()));
         std::vector<Comparison> rows;
         TimePoint changed = stage_.now();
-        const Status settled = stage_.wait(to_settle + known, [&]() -> std::string {
+        const Status settled = stage_.wait(to_settle + known + to_boot_, [&]() -> std::string {
             auto now = compare(topology_, predicted, observe());
             if (!std::ranges::equal(now, rows, {}, &Comparison::happened, &Comparison::happened)) {
                 changed = stage_.now();
@@ -174,8 +176,9 @@ private:
             rows = std::move(now);
             const bool agrees = incident_.predictable &&
                                 std::ranges::count(rows, Match::different, &Comparison::match) == 0;
-            const TimePoint due = std::max(began_ + known + to_react,
-                                           changed + (agrees ? steady : known + final_after));
+            const TimePoint due =
+                std::max(began_ + known + to_react,
+                         changed + (agrees ? steady : known + final_after + to_boot_));
             return stage_.now() >= due ? "" : "it keeps changing";
         });
         script_.must(settled, "the cluster does not come to rest");
@@ -252,7 +255,8 @@ private:
     void come_home() {
         set_failback(true);
         const std::string& node = topology_.nodes.front().name;
-        const Status home = stage_.wait(to_come_home, [&] { return stage_.missing_at_home(node); });
+        const Status home =
+            stage_.wait(to_come_home + to_boot_, [&] { return stage_.missing_at_home(node); });
         script_.must(home, "not at home after the repair");
         event_.home_again = home.has_value();
         if (!home) {
@@ -269,6 +273,7 @@ private:
     Script script_;
     const site::Topology& topology_;
     const Incident& incident_;
+    Milliseconds to_boot_;
     std::optional<site::Topology> placed_;
     TimePoint began_;
     PlayedEvent event_;
@@ -276,8 +281,9 @@ private:
 
 } // namespace
 
-PlayedEvent drill(Stage& stage, const site::Topology& topology, const Incident& incident) {
-    return Drill(stage, topology, incident).run();
+PlayedEvent drill(Stage& stage, const site::Topology& topology, const Incident& incident,
+                  Milliseconds to_boot) {
+    return Drill(stage, topology, incident, to_boot).run();
 }
 
 PlayedEvent drill(Stage& stage, const std::vector<Fault>& faults) {

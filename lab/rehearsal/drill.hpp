@@ -9,7 +9,9 @@
 namespace twinsite::lab {
 
 /// TOPOLOGY is the lab's. Unless the result says home_again, the lab is of no further use.
-PlayedEvent drill(Stage& stage, const site::Topology& topology, const Incident& incident);
+/// TO_BOOT: what guests may need beyond the tiny one's time.
+PlayedEvent drill(Stage& stage, const site::Topology& topology, const Incident& incident,
+                  Milliseconds to_boot);
 
 /// A round of the campaign: nothing is predicted, and no operator helps.
 PlayedEvent drill(Stage& stage, const std::vector<Fault>& faults);

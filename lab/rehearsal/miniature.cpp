@@ -14,9 +14,10 @@ namespace {
 
 using site::Isolation;
 
-constexpr std::int64_t host_mib = 448;  // kernel, Pacemaker and libvirt
-constexpr std::int64_t guest_mib = 48;  // a counting guest and its qemu
-constexpr std::int64_t other_mib = 768; // witness, PDUs and wires
+constexpr std::int64_t host_mib = 448;     // kernel, Pacemaker and libvirt
+constexpr std::int64_t guest_mib = 48;     // a counting guest and its qemu
+constexpr std::int64_t other_mib = 768;    // witness, PDUs and wires
+constexpr std::int64_t emulator_mib = 256; // mostly the translated code of a real guest
 constexpr std::int64_t disk_mib = 64;
 constexpr std::int64_t most_guests_on_a_disk = 60; // 1 MiB each
 constexpr std::size_t most_disks = 15;             // lab/README.md
@@ -200,13 +201,39 @@ std::int64_t most_guests_on_a_host(const site::Topology& topology) {
     return std::max<std::int64_t>(4, (std::ssize(topology.vms) + hosts - 1) / hosts);
 }
 
+/// Their images lie one after the other behind the counters (lab/twinsite_lab/real_guest.py).
+Status add_real_guests(Miniature& small, const GuestImage& image) {
+    site::Topology& topology = small.topology;
+    for (const std::string& name : image.vms) {
+        const auto vm = std::ranges::find(topology.vms, name, &site::Vm::name);
+        if (vm == topology.vms.end()) {
+            return fail(ErrorKind::invalid_config, "there is no VM " + printable(name));
+        }
+        site::Lun& lun = *std::ranges::find(topology.luns, vm->luns.front(), &site::Lun::name);
+        const auto its = std::ranges::find_if(lun.volumes, [&](const site::Volume& volume) {
+            return vm->disks().front() == lun.name + "/" + volume.name;
+        });
+        // And room for DRBD's metadata.
+        (its == lun.volumes.end() ? lun.volumes.front() : *its).size_mib +=
+            image.size_mib + image.size_mib / 1024 + 1;
+        small.images_mib += image.size_mib * std::ssize(lun.members());
+    }
+    small.node_mib += (image.memory_mib + emulator_mib) *
+                      std::min(std::ssize(image.vms), most_guests_on_a_host(topology));
+    small.stand_ins.insert(fmt::format("{} boot{} {} with {} MiB and an emulated CPU: slowly.",
+                                       join(image.vms, ", "), image.vms.size() == 1 ? "s" : "",
+                                       image.file.filename().string(), image.memory_mib));
+    return {};
+}
+
 } // namespace
 
 std::int64_t Miniature::needed_mib() const {
     return node_mib * std::ssize(topology.nodes) + other_mib;
 }
 
-Result<Miniature> scale_down(const site::Topology& real, Isolation policy) {
+Result<Miniature> scale_down(const site::Topology& real, Isolation policy,
+                             const std::optional<GuestImage>& image) {
     if (real.vms.empty() ||
         std::ranges::any_of(real.vms, [](const site::Vm& vm) { return vm.luns.empty(); })) {
         return fail(ErrorKind::conflict, "a rehearsal is judged by what VMs write: it needs VMs, "
@@ -220,11 +247,16 @@ Result<Miniature> scale_down(const site::Topology& real, Isolation policy) {
     scale_power(small);
     scale_luns(small);
     scale_vms(small);
+    if (image) {
+        TRY(add_real_guests(small, *image));
+    }
     small.stand_ins.insert(fmt::format(
-        "Each host has {} MiB and each disk {} MiB; VMs are placed by the sizes in the file.",
-        small.node_mib, disk_mib));
-    small.stand_ins.insert("Each VM is a tiny guest that counts on its disk. Real ones take longer "
-                           "to boot and to migrate.");
+        "Each host has {} MiB and each disk {} MiB{}; VMs are placed by the sizes in the file.",
+        small.node_mib, disk_mib, image ? " beside its images" : ""));
+    small.stand_ins.insert(
+        fmt::format("Each {}VM is a tiny guest that counts on its disk. Real ones "
+                    "take longer to boot and to migrate.",
+                    image ? "other " : ""));
     return small;
 }
 

@@ -1,10 +1,13 @@
 // An admin's topology as the lab can run it. Pure.
 #pragma once
 
+#include "lab/rehearsal/guest_image.hpp"
+
 #include <twinsite/base/result.hpp>
 #include <twinsite/site/topology.hpp>
 
 #include <cstdint>
+#include <optional>
 #include <set>
 #include <string>
 
@@ -15,13 +18,15 @@ struct Miniature {
     site::Topology topology;
     std::int64_t node_mib = 0;         ///< what each node really gets
     std::set<std::string> stand_ins{}; ///< a sentence on each thing that is not as in the file
+    std::int64_t images_mib = 0;       ///< of the machine's disk, for all copies of a guest image
 
-    /// Of the machine that runs it.
+    /// Of the memory of the machine that runs it.
     [[nodiscard]] std::int64_t needed_mib() const;
 };
 
 /// REAL under POLICY, with the witness and watchdogs that this needs. Error conflict: what the lab
-/// cannot stand in for.
-Result<Miniature> scale_down(const site::Topology& real, site::Isolation policy);
+/// cannot stand in for; invalid_config: IMAGE names no VM of it.
+Result<Miniature> scale_down(const site::Topology& real, site::Isolation policy,
+                             const std::optional<GuestImage>& image = {});
 
 } // namespace twinsite::lab

@@ -35,6 +35,7 @@ constexpr const char* ask_for_versions =
 struct Part {
     Miniature lab;
     std::vector<Incident> incidents;
+    std::optional<GuestImage> image;
 
     [[nodiscard]] std::string policy() const {
         return std::string(to_string(lab.topology.policy.isolation));
@@ -51,7 +52,8 @@ Status without_errors(const std::vector<site::Finding>& findings, const std::str
 
 Result<Part> part_for(const RehearseOptions& options, const site::Topology& real,
                       const std::string& policy, const std::string& events) {
-    Part part{TRY(scale_down(real, site::isolation_of(policy))), {}};
+    const auto image = TRY(guest_image(options, real));
+    Part part{TRY(scale_down(real, site::isolation_of(policy), image)), {}, image};
     site::Topology& small = part.lab.topology;
     TRY(without_errors(site::check(small), "it cannot run under " + policy));
     if (options.campaign_minutes == 0) {
@@ -113,6 +115,7 @@ public:
     Status prepare() {
         std::vector<std::string> check{TWINSITE_LAB_FOLDER "/lab", "check", "--memory-mib",
                                        std::to_string(parts_.front().lab.needed_mib())};
+        check.insert(check.end(), {"--disk-mib", std::to_string(parts_.front().lab.images_mib)});
         if (std::ranges::count(parts_, "arbitrated", &Part::policy) > 0) {
             check.emplace_back("--etcd");
         }
@@ -159,13 +162,22 @@ private:
         const FileDescriptor memory(::memfd_create("topology", MFD_CLOEXEC));
         const std::string file = fmt::format("/proc/{}/fd/{}", ::getpid(), memory.get());
         TRY(write_attribute(file, config::to_text(part.lab.topology)));
-        Arena arena(
-            TWINSITE_BUILD_FOLDER,
-            {"--for", "86400", "--topology", file, "--node-mib", std::to_string(part.lab.node_mib)},
-            false);
+        std::vector<std::string> words{"--for", "86400",      "--topology",
+                                       file,    "--node-mib", std::to_string(part.lab.node_mib)};
+        const Milliseconds to_boot = part.image ? longest_boot : Milliseconds(0);
+        if (part.image) {
+            std::ranges::copy(part.image->lab_options(), std::back_inserter(words));
+        }
+        Arena arena(TWINSITE_BUILD_FOLDER, std::move(words), false, to_boot);
         report_.policies.push_back({part.policy()});
         say(fmt::format("Under {}:", part.policy()));
-        LabControl& lab = TRY(arena.ready())->lab();
+        LabControl& lab =
+            TRY(arena.ready().map_error([&](Error error) {
+                error.message +=
+                    part.image ? "; does the image run \"head -n 1 /dev/vdb | sh\" when it boots?"
+                               : "";
+                return error;
+            }))->lab();
         const std::string versions =
             TRY(lab.on(part.lab.topology.nodes.front().name, ask_for_versions));
         report_.versions = split(versions, "\n");
@@ -173,7 +185,7 @@ private:
         for (const Incident& incident : part.incidents) {
             Stage& stage = *TRY(arena.ready());
             say(fmt::format("{}/{} {}", ++number, part.incidents.size(), incident.title()));
-            TRY(note(arena, stage, drill(stage, part.lab.topology, incident)));
+            TRY(note(arena, stage, drill(stage, part.lab.topology, incident, to_boot)));
         }
         const TimePoint end = clock_.now() + std::chrono::minutes(options_.campaign_minutes);
         while (clock_.now() < end) {

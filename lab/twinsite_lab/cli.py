@@ -14,6 +14,7 @@ from xml.etree import ElementTree
 from . import bmc, files, keeper, network, pdu, power, programs, remote, root, witness
 from . import node as nodes
 from .layout import CACHE, COMMAND, INSTALLED, NETWORKS, NODE_MIB, SOURCE, STATE, LabError, Layout, current
+from .real_guest import RealGuests
 
 SLOW_BOOT = 30  # seconds from power on; 5 to 15 are usual
 
@@ -81,6 +82,9 @@ def check(arguments):
     available = int(Path("/proc/meminfo").read_text().partition("MemAvailable:")[2].split()[0]) // 1024
     if available < arguments.memory_mib:
         raise LabError(f"these nodes and guests need {arguments.memory_mib} MiB of memory, and {available} are available")
+    free = shutil.disk_usage(STATE.parent).free >> 20
+    if free < arguments.disk_mib:
+        raise LabError(f"the guests' images need up to {arguments.disk_mib} MiB in {STATE.parent}, and {free} are free")
     if arguments.etcd:
         witness.find_etcd()
 
@@ -105,8 +109,9 @@ def up(arguments):
     say(f"laying out {len(layout.nodes)} nodes, {len(layout.luns)} LUNs, {len(layout.vms)} guests")
     programs.install(arguments.build, suite, arguments.packages)
     remote.make_keys()
-    files.make_disks(layout, arguments.empty)
-    files.lay_out_etc(layout, twinsite, arguments.empty)
+    real = arguments.guest_image and RealGuests(arguments.guest_image, arguments.guest_vm or list(layout.vms), arguments.guest_mib)
+    files.make_disks(layout, arguments.empty, real)
+    files.lay_out_etc(layout, twinsite, arguments.empty, real)
     files.lay_out_nodes(layout)
     for node in layout.nodes.values():
         files.make_own_disk(node)
@@ -328,6 +333,9 @@ def parser():
     command.add_argument("--bmc", action="store_true", help="every node has a Redfish BMC, which is tried before its outlets")
     command.add_argument("--node-mib", type=int,
                          help="memory of each node; guests are tiny then, and the topology's sizes only place them")
+    command.add_argument("--guest-image", type=Path, help="guests boot this raw image; their disks need room for it")
+    command.add_argument("--guest-vm", action="append", help="only this one does")
+    command.add_argument("--guest-mib", type=int, default=256, help="their memory")
     command.add_argument("--bare", action="store_true", help="nodes and their cluster, nothing in it")
     command.add_argument("--empty", action="store_true",
                          help="machines with packages and empty disks, for `twinsite deploy` on the first")
@@ -338,6 +346,7 @@ def parser():
     command.add_argument("--settle", type=int, help="seconds to wait for the resources: 30 for each LUN or node, 180 at least")
     command = add("check", check, "whether a lab can come up here")
     command.add_argument("--memory-mib", type=int, default=4096)
+    command.add_argument("--disk-mib", type=int, default=0)
     command.add_argument("--etcd", action="store_true", help='for the isolation policy "arbitrated"')
     add("down", lambda arguments: down(), "end it completely")
     command = add("exec", exec_on, "run a command on a node")

@@ -4,7 +4,7 @@ import secrets
 import shlex
 import uuid
 
-from . import addresses, bmc, root, witness
+from . import addresses, bmc, real_guest, root, witness
 from . import pdu as pdus
 from .layout import CACHE, GUEST_OFFSET, OWN_DISK, SOURCE, STATE, LabError, device_of
 from .node import own_disk
@@ -49,7 +49,7 @@ def make_empty(path, size):
         disk.truncate(size)
 
 
-def make_disks(layout, empty):
+def make_disks(layout, empty, real=None):
     """Both halves of a mirror begin as the same bytes: every guest's boot sector in its slice. EMPTY: as bought."""
     image = guest_image()
     guest_image("journal", "--defsym", "JOURNAL=1")
@@ -62,9 +62,13 @@ def make_disks(layout, empty):
                 continue
             run("cp", "--sparse=always", new_mirror(volume.size_mib), path)
             with open(path, "r+b") as disk:
-                for index, _ in enumerate(guests_on(layout, name)):
+                for index, guest in enumerate(guests_on(layout, name)):
                     disk.seek(GUEST_OFFSET * (index + 1))
-                    disk.write(image)
+                    if real and guest in real.names:
+                        disk.write(real_guest.counter_disk())
+                        real.install(disk, real.offset(layout, guest))
+                    else:
+                        disk.write(image)
 
 
 def make_own_disk(node):
@@ -88,9 +92,10 @@ def guest_disk(lun, volume):
             f"<host name='{address}' port='3260'/>"}  # fmt: skip
 
 
-def guest_xml(layout, name):
+def guest_xml(layout, name, real):
     vm = layout.vms[name]
-    memory_mib = SMALL_GUEST_MIB if layout.node_mib else vm["memory_mib"]
+    is_real = real and name in real.names
+    memory_mib = real.memory_mib if is_real else SMALL_GUEST_MIB if layout.node_mib else vm["memory_mib"]
     disk = vm["luns"][0]
     lun = layout.luns[disk.split("/")[0]]
     values = {
@@ -101,7 +106,7 @@ def guest_xml(layout, name):
     text = (SOURCE / "config" / "guest.xml.in").read_text()
     for key, value in values.items():
         text = text.replace(f"@{key}@", str(value))
-    return text
+    return real.adapt(text, layout, name) if is_real else text
 
 
 def write(path, text, mode=0o644):
@@ -114,7 +119,7 @@ def render(twinsite, layout, kind):
     return run(twinsite, "--topology", layout.path, "render", "--format", kind, timeout=30).stdout
 
 
-def lay_out_etc(layout, twinsite, empty):
+def lay_out_etc(layout, twinsite, empty, real=None):
     """EMPTY: no node is configured; the first has what an admin writes before `twinsite deploy`, and may log in to all."""
     etc = STATE / "etc"
     write(etc / "hosts", "127.0.0.1 localhost\n" + "".join(
@@ -128,7 +133,7 @@ def lay_out_etc(layout, twinsite, empty):
     if bmc.stations(layout):
         write(etc / bmc.SECRET_FILE.removeprefix("/etc/"), bmc.PASSWORD + "\n", 0o600)
     for name in layout.vms:
-        write(etc / "twinsite" / "vm" / f"{name}.xml", guest_xml(layout, name))
+        write(etc / "twinsite" / "vm" / f"{name}.xml", guest_xml(layout, name, real))
     if empty:
         return
     write(etc / "corosync" / "corosync.conf", render(twinsite, layout, "corosync"))

@@ -1,6 +1,7 @@
 #include "lab/rehearsal/incident.hpp"
 #include "lab/rehearsal/miniature.hpp"
 #include "lab/rehearsal/report.hpp"
+#include "tests/support/scratch_directory.hpp"
 #include "tests/support/topologies.hpp"
 
 #include <twinsite/config/topology_file.hpp>
@@ -77,6 +78,37 @@ TEST_F(Rehearsal, what_the_lab_cannot_stand_in_for_is_refused) {
     EXPECT_THAT(why(), HasSubstr("IPv4"));
     topology.vms.clear();
     EXPECT_THAT(why(), HasSubstr("needs VMs"));
+}
+
+TEST_F(Rehearsal, a_guest_image_is_refused_unless_a_bios_boots_it) {
+    const testing::ScratchDirectory scratch;
+    cli::RehearseOptions options;
+    const auto why = [&](const std::string& bytes) {
+        options.guest_image = scratch.write("guest.img", bytes).string();
+        const auto image = guest_image(options, topology);
+        return image ? "" : image.error().message;
+    };
+    EXPECT_THAT(why("QFI\xfb" + std::string(600, 'x')), HasSubstr("qemu-img convert"));
+    EXPECT_THAT(why(""), HasSubstr("no raw disk image"));
+    EXPECT_THAT(why(std::string(510, '\0') + "\x55\xaa"), HasSubstr("BIOS"));
+    EXPECT_EQ(why(std::string(510, 'x') + "\x55\xaa"), "");
+    EXPECT_EQ(guest_image(options, topology).value().value().vms.size(), topology.vms.size());
+    options.guest_image += ".gone";
+    EXPECT_FALSE(guest_image(options, topology));
+}
+
+TEST_F(Rehearsal, real_guests_get_room_on_their_own_disk_and_on_every_host) {
+    GuestImage image{
+        .file = "/srv/web.raw", .size_mib = 2000, .memory_mib = 512, .vms = {"rot", "rosa"}};
+    const Miniature tiny = scale_down(topology, Isolation::keep_home).value();
+    const Miniature real = scale_down(topology, Isolation::keep_home, image).value();
+    EXPECT_GT(real.topology.luns[0].volumes[0].size_mib, 64 + 2 * 2000);
+    EXPECT_EQ(real.topology.luns[1].volumes[0].size_mib, 64);
+    EXPECT_GT(real.node_mib, tiny.node_mib + 1024);
+    EXPECT_EQ(real.images_mib, 8000);
+    EXPECT_THAT(real.stand_ins, Contains(HasSubstr("rot, rosa boot web.raw")));
+    image.vms = {"nobody"};
+    EXPECT_FALSE(scale_down(topology, Isolation::keep_home, image));
 }
 
 TEST_F(Rehearsal, events_are_written_as_for_whatif) {
