@@ -76,9 +76,9 @@ std::vector<std::string> as_list(const std::string& path) {
 }
 
 /// https://libvirt.org/drivers.html
-constexpr std::array<std::string_view, 17> drivers{
-    "parallels", "qemu",         "xen",      "lxc",          "ch",  "test", "vbox", "openvz", "vz",
-    "bhyve",     "vmwareplayer", "vmwarews", "vmwarefusion", "esx", "gsx",  "vpx",  "hyperv"};
+constexpr auto drivers = std::to_array<std::string_view>(
+    {"parallels", "qemu", "xen", "lxc", "ch", "test", "vbox", "openvz", "vz", "bhyve",
+     "vmwareplayer", "vmwarews", "vmwarefusion", "esx", "gsx", "vpx", "hyperv"});
 
 /// qemu guests are most of all, and a daemon of another name would be asked in vain.
 Status check_hypervisor(const std::string& uri) {
@@ -93,9 +93,9 @@ Status check_hypervisor(const std::string& uri) {
             fmt::format("parameter hypervisor: \"{}\" names no driver of libvirt", printable(uri)));
     }
     const std::string_view path = whole.substr(whole.rfind('/'));
-    if (uri.starts_with("qemu") && path != "/system" && path != "/assembly" && path != "/embed") {
+    if (uri.starts_with("qemu") && path != "/system" && path != "/session" && path != "/embed") {
         return fail(ErrorKind::invalid_config,
-                    fmt::format("parameter hypervisor: \"{}\" ends in none of /system, /assembly, "
+                    fmt::format("parameter hypervisor: \"{}\" ends in none of /system, /session, "
                                 "/embed",
                                 printable(uri)));
     }

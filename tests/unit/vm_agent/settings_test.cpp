@@ -53,6 +53,21 @@ TEST(Settings, shutdown_modes_in_their_order_and_once) {
     EXPECT_FALSE(parse_shutdown_modes("acpi;agent"));
 }
 
+TEST(Settings, qemu_has_the_three_instances_that_libvirt_knows) {
+    const auto takes = [](const char* uri) {
+        const ocf::Environment environment{{"OCF_RESOURCE_INSTANCE", "vm_rot"},
+                                           {"OCF_RESKEY_config", "/etc/twinsite/vm/rot.xml"},
+                                           {"OCF_RESKEY_hypervisor", uri}};
+        return ocf::parse_request(description(), "start", environment, SystemClock())
+            .and_then(read_settings)
+            .has_value();
+    };
+    for (const char* uri : {"qemu:///system", "qemu:///session", "qemu:///embed?root=/srv/vm"}) {
+        EXPECT_TRUE(takes(uri)) << uri;
+    }
+    EXPECT_FALSE(takes("qemu:///sytsem"));
+}
+
 /// Hostile parameters, the same each time: refused with a sentence, or of a form that no URI, path
 /// or command line made of them can break. Worth most under the sanitizers.
 TEST(Settings, no_mutated_parameter_gets_through_in_a_form_that_hurts) {
