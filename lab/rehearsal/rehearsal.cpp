@@ -171,13 +171,12 @@ private:
         Arena arena(TWINSITE_BUILD_FOLDER, std::move(words), false, to_boot);
         report_.policies.push_back({part.policy()});
         say(fmt::format("Under {}:", part.policy()));
-        LabControl& lab =
-            TRY(arena.ready().map_error([&](Error error) {
-                error.message +=
-                    part.image ? "; does the image run \"head -n 1 /dev/vdb | sh\" when it boots?"
-                               : "";
-                return error;
-            }))->lab();
+        auto first = arena.ready();
+        if (!first && part.image && first.error().kind == ErrorKind::timeout) {
+            first.error().message +=
+                "; the image has to run \"head -n 1 /dev/vdb | sh\" at its boot";
+        }
+        LabControl& lab = TRY(first)->lab();
         const std::string versions =
             TRY(lab.on(part.lab.topology.nodes.front().name, ask_for_versions));
         report_.versions = split(versions, "\n");

@@ -38,7 +38,12 @@ Result<std::string> LabControl::up(const std::vector<std::string>& options) {
         words.insert(words.end(), {"--build", build_.string()});
     }
     words.insert(words.end(), options.begin(), options.end());
-    return lab(std::move(words), seconds(1800));
+    words.insert(words.begin(), script_.string());
+    const auto said =
+        TRY(runner_.run({std::move(words), {}, {}}, Deadline::after(clock_, seconds(1800))));
+    // Whole: it ends with where the logs are.
+    return said.ok() ? Result<std::string>(said.out)
+                     : fail(ErrorKind::conflict, std::string(trim(said.err)));
 }
 
 Status LabControl::down() {

@@ -16,6 +16,14 @@ namespace twinsite::site::cib {
 
 namespace {
 
+/// Moving it when a node is lost would take the time that fencing needs; and a move that only the
+/// scheduler's next run would make keeps `crm_resource --wait` waiting. A device that came back is
+/// usable again within a minute.
+void keep_in_place(Xml& device) {
+    add_pairs(device, "meta_attributes", fmt::format("{}-meta_attributes", device.get("id")),
+              {{"resource-stickiness", "100"}, {"failure-timeout", "60s"}});
+}
+
 Xml device_resource(const Node& node, const FenceDevice& device) {
     const std::string& id = device.id;
     Xml xml = primitive(id, "stonith", "", "fence_netpdu");
@@ -46,10 +54,7 @@ Xml device_resource(const Node& node, const FenceDevice& device) {
                // The outlets are fixed: nothing that Pacemaker adds may stand beside them.
                {"pcmk_host_argument", "none"}});
     add_operations(xml, {{.name = "monitor", .interval = "60s", .timeout = "30s"}});
-    // It stays where it is when a node is lost: moving it would take the time that fencing needs.
-    // A PDU that came back is usable again within a minute.
-    add_pairs(xml, "meta_attributes", fmt::format("{}-meta_attributes", id),
-              {{"resource-stickiness", "100"}, {"failure-timeout", "60s"}});
+    keep_in_place(xml);
     return xml;
 }
 
@@ -78,8 +83,7 @@ Xml bmc_resource(const Node& node) {
                {"pcmk_off_retries", "1"},
                {"pcmk_reboot_retries", "1"}});
     add_operations(xml, {{.name = "monitor", .interval = "60s", .timeout = "30s"}});
-    add_pairs(xml, "meta_attributes", fmt::format("{}-meta_attributes", id),
-              {{"resource-stickiness", "100"}, {"failure-timeout", "60s"}});
+    keep_in_place(xml);
     return xml;
 }
 
@@ -90,6 +94,7 @@ Xml watchdog_resource(const std::vector<std::string>& nodes) {
     add_pairs(xml, "instance_attributes", fmt::format("{}-instance_attributes", watchdog_id),
               {{"pcmk_host_list", join(nodes, ",")}});
     add_operations(xml, {{.name = "monitor", .interval = "60s", .timeout = "30s"}});
+    keep_in_place(xml);
     return xml;
 }
 
@@ -117,8 +122,7 @@ Xml arbiter_device(const ArbiterStep& step, const std::vector<std::string>& node
                {"pcmk_off_retries", "1"},
                {"pcmk_reboot_retries", "1"}});
     add_operations(xml, {{.name = "monitor", .interval = "60s", .timeout = "30s"}});
-    add_pairs(xml, "meta_attributes", fmt::format("{}-meta_attributes", step.id),
-              {{"resource-stickiness", "100"}, {"failure-timeout", "60s"}});
+    keep_in_place(xml);
     return xml;
 }
 

@@ -159,6 +159,24 @@ TEST(RenderCib, ends_fencing_with_the_watchdog_under_majority) {
     EXPECT_EQ(value(section(cib, "crm_config"), "cluster_property_set", "stonith-timeout"), "87s");
 }
 
+TEST(RenderCib, lets_no_fence_device_wander) {
+    Topology topology = example_topology();
+    topology.nodes[0].bmc.emplace();
+    for (Node& node : topology.nodes) {
+        node.watchdog = "/dev/watchdog";
+    }
+    for (const auto policy : {Isolation::keep_home, Isolation::majority, Isolation::arbitrated}) {
+        topology.policy.isolation = policy;
+        const Xml cib = render_cib(topology);
+        for (const Xml& resource : section(cib, "resources").children) {
+            if (resource.get("class") == "stonith") {
+                ASSERT_NE(resource.child("meta_attributes"), nullptr) << resource.get("id");
+                EXPECT_EQ(value(resource, "meta_attributes", "resource-stickiness"), "100");
+            }
+        }
+    }
+}
+
 TEST(RenderCib, keeps_every_fence_device_off_the_node_it_kills) {
     const Xml cib = render_cib(example_topology());
     for (const Xml& resource : section(cib, "resources").children) {
