@@ -25,6 +25,10 @@ EventResult on_thin_pools(Stage& stage) {
             | .luns.blue.size_mib = 8 | .luns.blue.mirror.nodes = on("blue")
             ' topology.json >new && mv new topology.json)jq");
         type(script, "twinsite deploy --yes >/tmp/said");
+        // The judge sees one wrong byte.
+        script.run(admin,
+                   "cd /lab/source && ./journal make >/tmp/j && ./journal check /tmp/j && "
+                   "echo | dd of=/tmp/j bs=1 seek=999999 conv=notrunc && ! ./journal check /tmp/j");
         install_guests(script, "/lab/source/journal make");
         for (const std::string& node : stage.plan().node_names) {
             if (node != admin) {

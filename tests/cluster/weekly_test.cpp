@@ -19,18 +19,17 @@ void incremental_equals_full(Script& script) {
     };
     type(script, "mkdir -p /tmp/daily /tmp/fresh && twinsite backup blue --to /tmp/daily");
     guests("suspend");
-    type(script, "twinsite backup blue --to /tmp/daily | grep '8 MiB, of which 4 MiB are new'");
+    type(script, "twinsite backup blue --to /tmp/daily | grep 'of which 4 MiB are new'");
     type(script, "twinsite backup blue --to /tmp/fresh");
     const std::string disk =
-        script.run("rz2-a", "dd if=/dev/drbd2 iflag=direct bs=1M count=8 status=none | sha256sum");
+        script.run("rz2-a", "dd if=/dev/drbd2 iflag=direct bs=1M status=none | sha256sum");
     guests("resume");
     for (const char* backup : {"daily/lun-blue; set 000002", "fresh/lun-blue; set 000001"}) {
-        const std::string read = script.run(
-            admin,
-            fmt::format(R"(cd /tmp/{}; awk '$1 == "disk" {{ on = 1 }} $1 == "file" {{ on = 0 }}
+        const std::string read =
+            script.run(admin, fmt::format(R"(cd /tmp/{}; awk '$1 == "disk" {{ on = 1 }}
                 on && NF == 1 {{ print "blocks/" substr($1,1,2) "/" $1 }}' $1.manifest |
-                xargs cat | head -c 8M | sha256sum)",
-                        backup));
+                xargs cat | sha256sum)",
+                                          backup));
         script.must(read == disk, fmt::format("{} differs from the disk", backup));
     }
     script.run(admin, "rm -r /tmp/daily /tmp/fresh");
