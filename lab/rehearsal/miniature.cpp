@@ -21,6 +21,8 @@ constexpr std::int64_t emulator_mib = 256; // mostly the translated code of a re
 constexpr std::int64_t disk_mib = 64;
 constexpr std::int64_t most_guests_on_a_disk = 60; // 1 MiB each
 constexpr std::size_t most_disks = 15;             // lab/README.md
+constexpr std::int64_t most_nodes_on_a_cpu = 3;
+constexpr std::int64_t token_ms_per_node = 1250; // of those on one CPU, beyond that
 constexpr std::int64_t most_outlets = 128;
 constexpr std::int64_t shutdown_s = 3; // the counting guest has no power button
 /// RFC 2544: for tests, so in nobody's topology.
@@ -230,6 +232,18 @@ Status add_real_guests(Miniature& small, const GuestImage& image) {
 
 std::int64_t Miniature::needed_mib() const {
     return node_mib * std::ssize(topology.nodes) + other_mib;
+}
+
+void allow_for_cpus(Miniature& small, unsigned cpus) {
+    const std::int64_t nodes = std::ssize(small.topology.nodes);
+    const std::int64_t crowd = nodes / std::max(cpus, 1U);
+    std::int64_t& token_ms = small.topology.wire.token_ms;
+    if (crowd > most_nodes_on_a_cpu && token_ms < crowd * token_ms_per_node) {
+        token_ms = crowd * token_ms_per_node;
+        small.stand_ins.insert(fmt::format("{} nodes share {} CPUs, so Corosync's token is {} ms: "
+                                           "failures are noticed later than with yours.",
+                                           nodes, cpus, token_ms));
+    }
 }
 
 Result<Miniature> scale_down(const site::Topology& real, Isolation policy,

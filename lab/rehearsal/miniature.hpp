@@ -29,4 +29,7 @@ struct Miniature {
 Result<Miniature> scale_down(const site::Topology& real, site::Isolation policy,
                              const std::optional<GuestImage>& image = {});
 
+/// Nodes that share few CPUs would take each other for dead: their token gets longer.
+void allow_for_cpus(Miniature& small, unsigned cpus);
+
 } // namespace twinsite::lab

@@ -19,6 +19,7 @@
 #include <cstdio>
 #include <ctime>
 #include <random>
+#include <thread>
 
 namespace twinsite::lab {
 
@@ -54,6 +55,7 @@ Result<Part> part_for(const RehearseOptions& options, const site::Topology& real
                       const std::string& policy, const std::string& events) {
     const auto image = TRY(guest_image(options, real));
     Part part{TRY(scale_down(real, site::isolation_of(policy), image)), {}, image};
+    allow_for_cpus(part.lab, std::thread::hardware_concurrency());
     site::Topology& small = part.lab.topology;
     TRY(without_errors(site::check(small), "it cannot run under " + policy));
     if (options.campaign_minutes == 0) {

@@ -174,8 +174,11 @@ def wait_for_cluster(layout, timeout):
     """Until all nodes agree: one DC, and everybody has joined it. Before that a change could be lost in a merge."""
     deadline = time.monotonic() + timeout
     while True:
-        views = {view_of(node) for node in layout.nodes.values()}
-        dc, members = next(iter(views))
+        first, *others = layout.nodes.values()
+        dc, members = view_of(first)
+        views = {(dc, members)}
+        if members == set(layout.nodes):  # before that, asking all only keeps them from joining
+            views.update(map(view_of, others))
         if len(views) == 1 and dc and members == set(layout.nodes):
             return
         if time.monotonic() > deadline:

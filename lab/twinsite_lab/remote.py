@@ -1,5 +1,6 @@
 """Out-of-band access: ssh over the management network, which no fault touches."""
 
+import contextlib
 import os
 import subprocess
 import time
@@ -55,8 +56,9 @@ def replace_by_session(node, argv):
 def wait_until_reachable(node, timeout):
     deadline = time.monotonic() + timeout
     while True:
-        if call(node, "true", timeout=20, check=False).returncode == 0:
-            return
+        with contextlib.suppress(LabError):  # a node among many that boot may be slower than one call
+            if call(node, "true", timeout=20, check=False).returncode == 0:
+                return
         if time.monotonic() > deadline:
             raise LabError(f"{node.name} does not answer after {timeout} s: see {STATE}/console/{node.name}.log")
         time.sleep(0.5)

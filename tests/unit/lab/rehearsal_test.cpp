@@ -80,6 +80,15 @@ TEST_F(Rehearsal, what_the_lab_cannot_stand_in_for_is_refused) {
     EXPECT_THAT(why(), HasSubstr("needs VMs"));
 }
 
+TEST_F(Rehearsal, the_token_is_the_admins_unless_the_nodes_crowd_the_machine) {
+    Miniature small = scale_down(topology, Isolation::keep_home).value();
+    allow_for_cpus(small, 2);
+    EXPECT_EQ(small.topology.wire.token_ms, topology.wire.token_ms);
+    allow_for_cpus(small, 1);
+    EXPECT_EQ(small.topology.wire.token_ms, 5000);
+    EXPECT_THAT(small.stand_ins, Contains(HasSubstr("token is 5000 ms")));
+}
+
 TEST_F(Rehearsal, a_guest_image_is_refused_unless_a_bios_boots_it) {
     const testing::ScratchDirectory scratch;
     cli::RehearseOptions options;
