@@ -1,7 +1,6 @@
 #include "lib/site/predict/vm_placement.hpp"
 
 #include "lib/site/model/scores.hpp"
-#include "lib/site/model/spread.hpp"
 
 #include <fmt/format.h>
 
@@ -21,6 +20,7 @@ VmPlacement::VmPlacement(const Topology& topology, const Partitions& partitions,
     , partitions_(partitions)
     , outcome_(outcome)
     , reach_(topology)
+    , refuges_(refuges(topology))
     , memory_(topology, [&partitions](const Node& node) { return partitions.alive(node.name); }) {
     for (const Node& node : topology.nodes) {
         site_of_.emplace(node.name, node.site);
@@ -256,11 +256,17 @@ std::string_view VmPlacement::wanted_site(const Vm& vm, std::string_view storage
                                                                    : std::string_view(vm.home);
 }
 
+/// Its refuge where it can go there, as the rendered scores have it.
 std::string VmPlacement::room_in(std::string_view site, const Vm& vm,
                                  std::string_view viewer) const {
-    return memory_.roomiest(site, vm, [&](const Node& node) {
+    const auto allowed = [&](const Node& node) {
         return partitions_.together(viewer, node.name) && opens(node.name, vm);
-    });
+    };
+    const Refuge& refuge = refuges_.at(static_cast<std::size_t>(&vm - topology_.vms.data()));
+    const Node* named = topology_.node(site == vm.home ? refuge.at_home : refuge.away);
+    return named != nullptr && allowed(*named) && memory_.fits(named->name, vm)
+               ? named->name
+               : memory_.roomiest(site, vm, allowed);
 }
 
 /// SITE has hosts that VM could run on, and had no room on them. A site that is dead is not full.

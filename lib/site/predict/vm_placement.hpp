@@ -3,6 +3,7 @@
 
 #include "lib/site/model/host_memory.hpp"
 #include "lib/site/model/reach.hpp"
+#include "lib/site/model/spread.hpp"
 #include "lib/site/predict/partitions.hpp"
 
 #include <twinsite/site/topology.hpp>
@@ -26,6 +27,7 @@ private:
     const Partitions& partitions_;
     Outcome& outcome_;
     Reach reach_;
+    std::vector<Refuge> refuges_; ///< as the topology's VMs
     HostMemory memory_;
     std::unordered_map<std::string_view, std::string_view> site_of_;
     std::unordered_map<std::string_view, std::size_t> lun_at_; ///< in outcome_.luns

@@ -5,9 +5,10 @@
 #include "tests/support/topologies.hpp"
 #include "tests/support/twinsite_run.hpp"
 
-#include <twinsite/base/text.hpp>
 #include <twinsite/cluster/simulation.hpp>
+#include <twinsite/config/topology_file.hpp>
 
+#include <fmt/format.h>
 #include <gtest/gtest.h>
 
 #include <algorithm>
@@ -18,18 +19,9 @@ namespace {
 
 class PacemakerScenario : public ::testing::TestWithParam<Scenario> {};
 
-/// "restarts rz1", with the node's site: which of two equal hosts is taken does not matter.
-std::string by_site(const site::Topology& topology, const std::string& fate,
-                    const std::string& node) {
-    const site::Node* found = topology.node(node);
-    return found == nullptr ? fate : fate + " " + found->site;
-}
-
-std::string expected(const site::Topology& topology, const std::string& line) {
-    const auto words = split(line);
-    // A guest whose I/O stands still is a running VM to Pacemaker.
-    return by_site(topology, words.front() == "waits" ? "stays" : words.front(),
-                   words.size() > 1 ? words[1] : "");
+/// A guest whose I/O stands still is a running VM to Pacemaker.
+std::string expected(const std::string& line) {
+    return line.starts_with("waits") ? "stays" + line.substr(line.find(' ')) : line;
 }
 
 /// What one part of the cluster sees: who failed or is out of sight, and whether it has quorum.
@@ -45,22 +37,21 @@ struct View {
     }
 };
 
-std::string fate_in(const site::Topology& topology, const View& view, const std::string& vm,
-                    const std::string& home_node) {
+std::string fate_in(const View& view, const std::string& vm, const std::string& home_node) {
     for (const site::Movement& movement : view.movements) {
         if (movement.resource != "vm_" + vm) {
             continue;
         }
         if (movement.kind == site::MovementKind::migrate) {
-            return by_site(topology, "migrates", movement.to);
+            return "migrates " + movement.to;
         }
         if (movement.kind == site::MovementKind::restart ||
             movement.kind == site::MovementKind::start) {
-            return by_site(topology, "restarts", movement.to);
+            return "restarts " + movement.to;
         }
         return "stops";
     }
-    return view.has(home_node) ? by_site(topology, "stays", home_node) : "stops";
+    return view.has(home_node) ? "stays " + home_node : "stops";
 }
 
 bool has(const std::vector<std::string>& list, const std::string& word) {
@@ -111,13 +102,17 @@ class Pacemaker {
 public:
     explicit Pacemaker(const std::string& topology) {
         static_cast<void>(scratch_.write("topology.json", topology));
+        for (const site::Node& node : topology_from(topology).nodes) {
+            all_up_ += " -u " + node.name;
+        }
     }
     /// Everything at home, then what the view sees; the scheduler's answer.
     void play(View& view) {
         std::string script =
             "cd /files; twinsite --topology topology.json render --format cib > c.xml\n"
-            "crm_simulate -x c.xml -S -q true -u rz1-a -u rz1-b -u rz2-a -u rz2-b "
-            "-O up.xml > /dev/null || exit 1\n"
+            "crm_simulate -x c.xml -S -q true" +
+            all_up_ +
+            " -O up.xml > /dev/null || exit 1\n"
             "for n in rz1-a rz2-a; do for l in red blue; do CIB_file=up.xml "
             "crm_attribute -N $n -n master-mirror_$l -l reboot -v 10000 || exit 1; "
             "done; done\n"
@@ -140,6 +135,7 @@ public:
 
 private:
     ScratchDirectory scratch_;
+    std::string all_up_;
 };
 
 bool promotes(const View& view, const std::string& lun) {
@@ -178,13 +174,50 @@ TEST_P(PacemakerScenario, pacemaker_agrees) {
         for (const View& each : views) {
             view = topology.node(home.at(vm))->site == each.site ? &each : view;
         }
-        EXPECT_EQ(fate_in(topology, *view, vm, home.at(vm)), expected(topology, line)) << vm;
+        EXPECT_EQ(fate_in(*view, vm, home.at(vm)), expected(line)) << vm;
     }
     for (const auto& [lun, line] : scenario.luns) {
         const bool moves = std::any_of(views.begin(), views.end(), [name = lun](const View& view) {
             return promotes(view, name);
         });
         EXPECT_EQ(moves, line.starts_with("moves")) << lun;
+    }
+}
+
+/// Five hosts in each site, so that there is a choice.
+site::Topology wide_topology() {
+    site::Topology topology = example_topology();
+    for (const std::size_t plain : {1, 3}) {
+        for (int number = 1; number <= 3; ++number) {
+            site::Node node = topology.nodes[plain];
+            node.name += std::to_string(number);
+            node.id = static_cast<std::uint32_t>(topology.nodes.size()) + 1;
+            node.cluster_addresses = {fmt::format("10.77.1.1{}{}", plain, number),
+                                      fmt::format("10.77.2.2{}{}", plain, number)};
+            node.storage_address = node.cluster_addresses.back();
+            node.migration_address.clear();
+            node.power = {{node.power.front().pdu, std::to_string(10 + number)}};
+            topology.nodes.push_back(node);
+        }
+    }
+    return topology;
+}
+
+TEST(WhatIf, names_the_very_host_that_pacemaker_takes) {
+    if (const auto why = root_is_missing()) {
+        GTEST_SKIP() << *why;
+    }
+    const site::Topology topology = wide_topology();
+    Pacemaker pacemaker(config::to_text(topology));
+    for (const char* lost : {"rz1-a", "rz1-b", "rz2-a", "rz2-b"}) {
+        View view{"", {lost}};
+        pacemaker.play(view);
+        for (const site::VmOutcome& vm : site::what_if(topology, {.nodes = {lost}}).vms) {
+            const auto moved =
+                std::ranges::find(view.movements, "vm_" + vm.vm, &site::Movement::resource);
+            EXPECT_EQ(vm.to, moved == view.movements.end() ? vm.from : moved->to)
+                << vm.vm << " without " << lost;
+        }
     }
 }
 
