@@ -97,10 +97,11 @@ bool is_told_to_shut_down(const xml::Element& state) {
 /// The nodes that hold the record, by the target that it names.
 using Handovers = std::map<std::string, std::vector<std::string>>;
 
-/// It goes into an XPath and a URI.
+/// It goes into an XPath and a URI. A node without a name goes by its address.
 bool is_node_name(std::string_view name) {
     return !name.starts_with('-') && std::ranges::all_of(name, [](unsigned char letter) {
-        return std::isalnum(letter) != 0 || letter == '-' || letter == '_' || letter == '.';
+        return std::isalnum(letter) != 0 || letter == '-' || letter == '_' || letter == '.' ||
+               letter == ':';
     });
 }
 

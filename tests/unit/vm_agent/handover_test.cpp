@@ -165,6 +165,16 @@ TEST_F(Handover, a_target_that_is_slow_to_log_in_to_ends_no_migration) {
     EXPECT_EQ(perform("migrate_to").code, ExitCode::success);
 }
 
+TEST_F(Handover, a_start_heeds_every_form_of_a_nodes_name) {
+    for (const char* name : {"kvm_1", "kvm-1.example.com", "192.0.2.1", "2001:db8::1"}) {
+        host.end_guest();
+        host.target->already_active = true;
+        values = {{"c", name}};
+        const bool started = perform("start").code == ExitCode::success;
+        EXPECT_FALSE(started && runs_on_target()) << name;
+    }
+}
+
 TEST_F(Handover, a_value_that_names_no_node_reaches_no_tool) {
     host.end_guest();
     values["c"] = "x'] | //*[@id='y";
