@@ -48,11 +48,11 @@ endif()
 # What nearly every file includes is read once: a third of the time it takes to compile. ccache needs -fpch-preprocess.
 set(TWINSITE_USUAL_HEADERS <algorithm> <array> <chrono> <filesystem> <functional> <map> <memory> <optional> <set>
                            <string> <vector> <fmt/format.h> <tl/expected.hpp>)
-target_compile_options(twinsite_options INTERFACE "$<$<CXX_COMPILER_ID:GNU>:-fpch-preprocess>")
 # libstdc++ silences three false warnings in <bits/char_traits.h>, and GCC loses such pragmas in a precompiled header.
 # Packages are built without one, and with these warnings.
 if(CMAKE_CXX_COMPILER_ID STREQUAL GNU AND NOT CMAKE_DISABLE_PRECOMPILE_HEADERS)
-  target_compile_options(twinsite_options INTERFACE -Wno-stringop-overread -Wno-array-bounds -Wno-stringop-overflow)
+  target_compile_options(twinsite_options INTERFACE -fpch-preprocess -Wno-stringop-overread -Wno-array-bounds
+                                                    -Wno-stringop-overflow)
 endif()
 add_library(twinsite_headers OBJECT cmake/headers.cpp)
 target_link_libraries(twinsite_headers PRIVATE twinsite_options tl::expected fmt::fmt)
