@@ -8,7 +8,7 @@ import sys
 from pathlib import Path
 
 from .layout import CACHE, LabError
-from .mirror import mirror
+from .mirror import apt_options, mirror
 
 PACKAGES = """
 pacemaker corosync corosync-qdevice corosync-qnetd pacemaker-cli-utils pcs crmsh sbd
@@ -62,14 +62,6 @@ def key(suite=None):
     return suite + "-" + hashlib.sha256("\n".join([*sorted(packages(suite)), *CUSTOMISE]).encode()).hexdigest()[:12]
 
 
-def sources(suite):
-    """The machine's own Debian sources, without whatever else it uses; of another suite its main archive."""
-    if suite != machine_suite():
-        return [f"deb {mirror()} {suite} main"]
-    deb822 = Path("/etc/apt/sources.list.d/debian.sources")
-    return [str(deb822)] if deb822.exists() else ["/etc/apt/sources.list"]
-
-
 def ensure(suite=None):
     """Returns the root's directory, building it when there is none for this package list."""
     suite = suite or machine_suite()
@@ -92,7 +84,7 @@ def build(root, suite):
     log = CACHE / f"root-{suite}.log"
     hooks = [f"--customize-hook={hook}" for hook in CUSTOMISE]
     command = ["mmdebstrap", "--mode=root", "--variant=minbase", f"--include={','.join(names)}", *hooks,
-               suite, str(part), *sources(suite)]  # fmt: skip
+               *(f"--aptopt={option}" for option in apt_options()), suite, str(part), f"deb {mirror()} {suite} main"]  # fmt: skip
     with open(log, "w") as output:
         done = subprocess.run(command, stdout=output, stderr=subprocess.STDOUT, timeout=1800)
     if done.returncode != 0:
