@@ -11,11 +11,12 @@ import time
 from pathlib import Path
 from xml.etree import ElementTree
 
-from . import bmc, files, keeper, network, pdu, power, programs, remote, root, witness
+from . import bmc, files, keeper, machine, network, pdu, power, programs, remote, root, witness
 from . import node as nodes
 from .layout import CACHE, COMMAND, INSTALLED, NETWORKS, NODE_MIB, SOURCE, STATE, LabError, Layout, current
 from .real_guest import RealGuests
 
+LAB_MIB = 4096  # four nodes, or two compilers
 SLOW_BOOT = 30  # seconds from power on; 5 to 15 are usual
 
 USAGE = """\
@@ -79,12 +80,7 @@ def check(arguments):
     """Whether one more lab can come up, without ending anybody's."""
     if keeper.is_at_work():
         raise LabError(f"another lab is up on this machine: {COMMAND} down")
-    available = int(Path("/proc/meminfo").read_text().partition("MemAvailable:")[2].split()[0]) // 1024
-    if available < arguments.memory_mib:
-        raise LabError(f"these nodes and guests need {arguments.memory_mib} MiB of memory, and {available} are available")
-    free = shutil.disk_usage(STATE.parent).free >> 20
-    if free < arguments.disk_mib:
-        raise LabError(f"the guests' images need up to {arguments.disk_mib} MiB in {STATE.parent}, and {free} are free")
+    machine.require(arguments.memory_mib, arguments.disk_mib)
     if arguments.etcd:
         witness.find_etcd()
 
@@ -107,7 +103,7 @@ def up(arguments):
         NODE_MIB.write_text(f"{arguments.node_mib}\n")
     layout = current()
     say(f"laying out {len(layout.nodes)} nodes, {len(layout.luns)} LUNs, {len(layout.vms)} guests")
-    programs.install(arguments.build, suite, arguments.packages)
+    programs.install(arguments.build, arguments.suite, arguments.packages)
     remote.make_keys()
     real = arguments.guest_image and RealGuests(arguments.guest_image, arguments.guest_vm or list(layout.vms), arguments.guest_mib)
     files.make_disks(layout, arguments.empty, real)
@@ -127,6 +123,8 @@ def up(arguments):
     for node in layout.nodes.values():
         power.supply(node)
     in_parallel(lambda node: remote.wait_until_reachable(node, max(60, 15 * len(layout.nodes))), layout.nodes.values())
+    for node in layout.nodes.values():
+        programs.check_installed(node)
     say(f"all nodes booted ({time.monotonic() - began:.0f} s)")
     if time.monotonic() - powered > SLOW_BOOT:
         say("nodes are slow on this machine: Corosync and Pacemaker may miss their deadlines; lab/node-cost tells why")
@@ -258,7 +256,8 @@ def upgrade(arguments):
     nodes.kill(node)
     files.write(nodes.suite_file(node), arguments.suite + "\n")
     power.supply(node)
-    remote.wait_until_reachable(node, 60)
+    remote.wait_until_reachable(node, 120)
+    programs.check_installed(node)
     say(f"{node.name} runs Debian {arguments.suite}")
 
 
@@ -326,7 +325,8 @@ def parser():
     command.add_argument("--topology", default=str(SOURCE / "config" / "topology.json"))
     add_programs(command)
     command.add_argument("--suite", default=os.environ.get("TWINSITE_SUITE"),
-                         help="the nodes' Debian: bookworm, trixie, forky; this machine's when left out")
+                         help="the nodes' Debian, with twinsite's packages for it: bookworm, trixie, forky; "
+                              "this machine's, with the programs of the build tree, when left out")
     command.add_argument("--majority", action="store_true",
                          help='isolation policy "majority": a witness at a third place, watchdogs')
     command.add_argument("--arbitrated", action="store_true",
@@ -348,9 +348,11 @@ def parser():
     command.add_argument("--for", dest="seconds", type=int, default=4 * 3600, help="end the lab after so many seconds")
     command.add_argument("--settle", type=int, help="seconds to wait for the resources: 30 for each LUN or node, 180 at least")
     command = add("check", check, "whether a lab can come up here")
-    command.add_argument("--memory-mib", type=int, default=4096)
+    command.add_argument("--memory-mib", type=int, default=LAB_MIB)
     command.add_argument("--disk-mib", type=int, default=0)
     command.add_argument("--etcd", action="store_true", help='for the isolation policy "arbitrated"')
+    command = add("machine", lambda a: machine.require(LAB_MIB, 0, a.build_mib), "whether this machine has what a lab needs")
+    command.add_argument("--build-mib", type=int, default=0, help="disk for a build in the current folder")
     add("down", lambda arguments: down(), "end it completely")
     command = add("exec", exec_on, "run a command on a node")
     command.add_argument("node")

@@ -30,7 +30,7 @@ SUITE = "forky"  # they are from there
 KEYRING = "/usr/share/keyrings/debian-archive-keyring.gpg"
 # Where they still are when the mirror has newer ones.
 SNAPSHOT = "https://snapshot.debian.org/archive/debian/20261222T000000Z"
-ENOUGH_MEMORY = 1024**3  # bytes
+ENOUGH_MEMORY = 3 * 1024**3  # bytes
 LOADER = "usr/lib/x86_64-linux-gnu/ld-linux-x86-64.so.2"
 
 
@@ -55,9 +55,9 @@ class Kernel:
 
 
 def environment(folder):
-    """For a node's process. It keeps the node's memory in /dev/shm, or in a file in FOLDER where that is too small: an
-    ordinary container has 64 MiB."""
-    if shutil.disk_usage("/dev/shm").total >= ENOUGH_MEMORY:
+    """For a node's process. It keeps the node's memory in /dev/shm, or in a file in FOLDER where that is too small or
+    must not hold programs: an ordinary container has 64 MiB, mounted noexec."""
+    if shutil.disk_usage("/dev/shm").total >= ENOUGH_MEMORY and not os.statvfs("/dev/shm").f_flag & os.ST_NOEXEC:
         return None
     folder.mkdir(parents=True, exist_ok=True)
     return {**os.environ, "TMPDIR": str(folder)}

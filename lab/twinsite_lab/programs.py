@@ -26,12 +26,13 @@ def stage(suite):
 
 
 def install(build, suite, packages=None):
-    """For the nodes of SUITE: the packages of a folder, or what this machine has when it runs the same suite."""
-    shutil.rmtree(stage(suite), ignore_errors=True)
-    if not packages and suite != root.machine_suite() and not INSTALLED:
+    """For the nodes of SUITE: the packages of a folder, or those made for it. Without a SUITE: what this machine has."""
+    if suite and not packages and not INSTALLED:
         packages = SOURCE.parent / "build" / "packages" / suite
+    suite = suite or root.machine_suite()
+    shutil.rmtree(stage(suite), ignore_errors=True)
     if packages:
-        unpack(Path(packages), suite)
+        offer(Path(packages), suite)
     elif suite != root.machine_suite():
         raise LabError(f"twinsite's packages for Debian {suite} are needed: --packages FOLDER")
     elif build:
@@ -57,12 +58,20 @@ def copy_installed(suite):
     run("cp", "--archive", "--parents", "--target-directory", stage(suite), *files)
 
 
-def unpack(folder, suite):
+def offer(folder, suite):
+    """lab/node/boot installs them."""
     others = ("-dbgsym", "-doc", "-lab")
     packages = [file for file in folder.glob("*.deb") if not file.name.partition("_")[0].endswith(others)]
     if not packages:
         raise LabError(f"there are no packages of twinsite for Debian {suite} in {folder}"
                        + ("" if INSTALLED else f": ./run package {suite}"))  # fmt: skip
-    stage(suite).mkdir(parents=True)
+    inbox = stage(suite) / "var/cache/lab-packages"
+    inbox.mkdir(parents=True)
     for package in packages:
-        run("dpkg-deb", "-x", package, stage(suite))
+        shutil.copy(package, inbox)
+
+
+def check_installed(node):
+    refusal = STATE / "node" / node.name / "dpkg-refuses"
+    if refusal.exists():
+        raise LabError(f"{node.name} cannot install twinsite's packages: {refusal.read_text().strip()[-1000:]}")

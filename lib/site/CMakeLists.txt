@@ -12,7 +12,7 @@ twinsite_library(
     importing/luns.cpp importing/node_rules.cpp importing/nodes.cpp importing/operations.cpp importing/other_storage.cpp importing/pacemaker_time.cpp importing/policy.cpp importing/power.cpp
     importing/power_agents.cpp importing/properties.cpp importing/resource_pattern.cpp importing/site_scores.cpp
     importing/storage_families.cpp importing/vms.cpp
-    model/bmc.cpp model/cib_values.cpp model/constraint_syntax.cpp model/corosync_text.cpp model/failback_window.cpp model/fence_devices.cpp
+    model/bmc.cpp model/cib_schema.cpp model/cib_values.cpp model/constraint_syntax.cpp model/corosync_text.cpp model/failback_window.cpp model/fence_devices.cpp
     model/finding.cpp model/finding_kinds.cpp
     model/host_memory.cpp model/inventory.cpp model/isolation_options.cpp model/load.cpp model/movement.cpp model/ids.cpp
     model/option_names.cpp model/our_resources.cpp model/quoting.cpp model/reach.cpp model/references.cpp model/refuge.cpp model/scores.cpp model/split_marker.cpp

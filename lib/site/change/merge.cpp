@@ -1,4 +1,5 @@
 #include "lib/site/change/ownership.hpp"
+#include "lib/site/model/cib_schema.hpp"
 #include "lib/site/model/option_names.hpp"
 #include "lib/site/model/stated_names.hpp"
 
@@ -266,16 +267,6 @@ void merge_properties(Xml& live, const Xml& wanted) {
     }
 }
 
-bool schema_is_old(std::string_view schema) {
-    constexpr std::string_view prefix = "pacemaker-";
-    if (!schema.starts_with(prefix)) {
-        return true;
-    }
-    schema.remove_prefix(prefix.size());
-    return schema.starts_with("0.") || schema.starts_with("1.") || schema.starts_with("2.") ||
-           schema == "3.0";
-}
-
 void merge_tag(Xml& configuration, const Xml& wanted) {
     const Xml* tags = wanted.child("tags");
     Xml* live = configuration.child("tags");
@@ -304,12 +295,7 @@ Result<Xml> merge_cib(const Xml& live, const Xml& wanted) {
     if (configuration == nullptr || want == nullptr) {
         return fail(ErrorKind::protocol, "this is no cluster configuration");
     }
-    if (schema_is_old(live.get("validate-with"))) {
-        return fail(ErrorKind::conflict,
-                    fmt::format("the cluster's configuration has the old schema \"{}\"; run "
-                                "\"cibadmin --upgrade --force\" once",
-                                live.get("validate-with")));
-    }
+    TRY(check_writable(live.get("validate-with")));
     const auto owned = owned_resources(*configuration);
     for (const Xml& section : want->children) {
         Xml& mine = configuration->ensure(section.name);

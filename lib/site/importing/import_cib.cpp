@@ -1,5 +1,6 @@
 #include "lib/site/importing/last_places.hpp"
 #include "lib/site/importing/working.hpp"
+#include "lib/site/model/cib_schema.hpp"
 #include "lib/site/model/option_names.hpp"
 
 #include <twinsite/base/text.hpp>
@@ -137,17 +138,6 @@ Status check_ids(const Xml& element, std::unordered_set<std::string_view>& seen)
     return {};
 }
 
-/// Pacemaker 1.1 writes pacemaker-1.x and 2.x, Pacemaker 2 3.x, Pacemaker 3 4.x.
-bool is_known_schema(std::string_view schema) {
-    constexpr std::string_view prefix = "pacemaker-";
-    if (!schema.starts_with(prefix)) {
-        return false;
-    }
-    schema.remove_prefix(prefix.size());
-    const auto major = parse_integer(schema.substr(0, schema.find('.')), 1, 4);
-    return schema == "next" || (major && schema.find('.') != std::string_view::npos);
-}
-
 Status check_form(const Xml& cib, const Xml* configuration) {
     if (configuration == nullptr || configuration->child("resources") == nullptr ||
         configuration->child("nodes") == nullptr) {
@@ -161,13 +151,8 @@ Status check_form(const Xml& cib, const Xml* configuration) {
                     fmt::format("the CIB has more than {} nodes; no cluster has", most_nodes));
     }
     // crmsh saves a CIB without its schema.
-    const std::string_view schema = cib.get("validate-with");
-    if (cib.has("validate-with") && !is_known_schema(schema)) {
-        return fail(ErrorKind::invalid_config,
-                    fmt::format("the CIB's schema \"{}\" is not understood; those of Pacemaker 1.1 "
-                                "to 3 are (pacemaker-1.0 to 4.x). On the cluster \"cibadmin "
-                                "--upgrade --force\" writes a newer one",
-                                printable(schema)));
+    if (cib.has("validate-with")) {
+        TRY(check_readable(cib.get("validate-with")));
     }
     std::unordered_set<std::string_view> seen;
     for (const char* section : {"resources", "constraints"}) {

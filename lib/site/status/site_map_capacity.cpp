@@ -66,8 +66,7 @@ std::vector<Loss> losses(const SiteMap& map) {
 }
 
 std::string capacity(const SiteMap& map) {
-    std::string out = "<section class=\"part\"><h2>If one of these is lost</h2>\n"
-                      "<div class=\"sites\">\n";
+    std::string out = part("capacity", "If one of these is lost") + "<div class=\"sites\">\n";
     const std::vector<Loss> all = losses(map);
     for (const std::string& site : map.sites) {
         out += "<div>";

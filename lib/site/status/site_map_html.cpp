@@ -10,6 +10,11 @@ namespace twinsite::site {
 
 namespace page {
 
+std::string part(std::string_view id, std::string_view title) {
+    return fmt::format("<section class=\"part\" aria-labelledby=\"{0}\"><h2 id=\"{0}\">{1}</h2>\n",
+                       id, title);
+}
+
 std::string_view colour(const SiteMap& map, std::string_view home) {
     return !map.sites.empty() && home == map.sites.front() ? "home0" : "home1";
 }
@@ -42,13 +47,15 @@ public:
 
     std::string text(const std::vector<Finding>& findings) {
         out_ = head(map_.cluster);
-        out_ += fmt::format("<h1>Cluster {}: <span class=\"{}\">{}</span></h1>\n",
+        out_ += fmt::format("<header><h1>Cluster {}: <span class=\"{}\">{}</span></h1>\n",
                             escape_markup(map_.cluster), map_.quorate ? "ok" : "bad",
                             map_.quorate ? "has quorum" : "NO QUORUM");
         if (!map_.seen_at.empty()) {
             out_ += fmt::format("<p>As of {}</p>\n", escape_markup(map_.seen_at));
         }
-        out_ += "<div class=\"sites\">\n";
+        out_ += "<nav><a href=\"#findings\">Findings</a> <a href=\"#luns\">LUNs</a> "
+                "<a href=\"#votes\">Votes</a> <a href=\"#capacity\">Capacity</a></nav></header>\n"
+                "<main><div class=\"sites\">\n";
         for (std::size_t i = 0; i < map_.sites.size(); ++i) {
             site(map_.sites[i]);
         }
@@ -64,7 +71,7 @@ public:
         preview();
         out_ += page::capacity(map_);
         list(findings);
-        out_ += "</body></html>\n";
+        out_ += "</main></body></html>\n";
         return std::move(out_);
     }
 
@@ -73,7 +80,8 @@ private:
     std::string out_;
 
     void site(const std::string& name) {
-        out_ += fmt::format("<section class=\"site\"><h2>{}</h2>\n", escape_markup(name));
+        out_ += fmt::format("<section class=\"site\" aria-label=\"{0}\"><h2>{0}</h2>\n",
+                            escape_markup(name));
         for (const NodeEntry& node : map_.nodes) {
             if (node.node->site != name) {
                 continue;
@@ -106,9 +114,8 @@ private:
     }
 
     void luns() {
-        out_ += "<section class=\"part\"><h2>LUNs</h2><table "
-                "class=\"luns\"><tr><th>LUN</th><th>home</th>"
-                "<th>promoted</th><th>copies</th></tr>\n";
+        out_ += page::part("luns", "LUNs") + "<table class=\"luns\"><tr><th>LUN</th><th>home</th>"
+                                             "<th>promoted</th><th>copies</th></tr>\n";
         for (const LunEntry& lun : map_.luns) {
             std::string copies;
             for (const CopyEntry& copy : lun.copies) {
@@ -134,7 +141,8 @@ private:
 
     /// If the sites lost each other now: the direction in which each LUN diverges.
     void preview() {
-        out_ += "<section class=\"part\"><h2>If the sites lose each other now</h2><table>";
+        out_ += page::part("preview", "If the sites lose each other now") +
+                "<table><tr><th>LUN</th><th>resync afterwards</th><th>VMs</th></tr>\n";
         for (const LunEntry& lun : map_.luns) {
             std::string direction = "<span class=\"bad\">nobody writes</span>";
             for (const std::string& site : map_.sites) {
@@ -159,7 +167,7 @@ private:
     }
 
     void list(const std::vector<Finding>& findings) {
-        out_ += "<section class=\"part\"><h2>Findings</h2>";
+        out_ += page::part("findings", "Findings");
         if (findings.empty()) {
             out_ += "<p class=\"ok\">none</p>";
         }
@@ -181,10 +189,10 @@ std::string to_html(const SiteMap& map, const std::vector<Finding>& findings) {
 }
 
 std::string failure_to_html(std::string_view reason, std::string_view seen_at) {
-    return fmt::format("{}<h1>Cluster: <span class=\"bad\">not known</span></h1>\n"
+    return fmt::format("{}<main><h1>Cluster: <span class=\"bad\">not known</span></h1>\n"
                        "<p>As of {}, this node cannot say how the cluster is: {}</p>\n"
                        "<p>Look at the page of another node, or run \"twinsite status\".</p>\n"
-                       "</body></html>\n",
+                       "</main></body></html>\n",
                        head("Cluster not known"), escape_markup(seen_at), escape_markup(reason));
 }
 

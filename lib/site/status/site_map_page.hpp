@@ -12,6 +12,9 @@ namespace twinsite::site::page {
 
 extern const std::string_view style;
 
+/// Opens a part of the page: a region that a screen reader finds by its TITLE, and a link by ID.
+std::string part(std::string_view id, std::string_view title);
+
 /// Which of two colours: the first site's, or the other's.
 std::string_view colour(const SiteMap& map, std::string_view home);
 

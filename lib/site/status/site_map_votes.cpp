@@ -104,7 +104,7 @@ std::string witness_cell(const Voter* voter) {
 } // namespace
 
 std::string votes(const SiteMap& map) {
-    std::string out = "<section class=\"part\"><h2>Votes and links</h2>\n";
+    std::string out = part("votes", "Votes and links");
     if (!map.quorum) {
         return out + "<p class=\"bad\">Unknown: Corosync does not answer here.</p></section>\n";
     }

@@ -131,8 +131,8 @@ std::string wiring(const SiteMap& map) {
         }
     }
     std::string out =
-        fmt::format("<section class=\"part\"><h2>Who writes where</h2>\n"
-                    "<div class=\"wire\"><b>{}</b><span></span><b class=\"right\">{}"
+        part("wiring", "Who writes where") +
+        fmt::format("<div class=\"wire\"><b>{}</b><span></span><b class=\"right\">{}"
                     "</b></div>\n",
                     escape_markup(map.sites.front()), escape_markup(map.sites.back()));
     for (const LunEntry& lun : map.luns) {

@@ -3,6 +3,7 @@
 #include "tests/support/topologies.hpp"
 
 #include <twinsite/base/file.hpp>
+#include <twinsite/base/text.hpp>
 #include <twinsite/process/command.hpp>
 #include <twinsite/site/site_map.hpp>
 
@@ -99,16 +100,33 @@ TEST_F(Promtool, each_alert_comes_when_it_should_and_not_before) {
     EXPECT_EQ(tried.exit_code, 0) << tried.out << tried.err;
 }
 
-TEST_F(Promtool, it_understands_every_query_of_the_dashboard) {
-    std::string rules = "groups:\n- name: dashboard\n  rules:\n";
-    for (const auto& panel : nlohmann::json::parse(text_of("grafana.json")).at("panels")) {
-        for (const auto& target : panel.at("targets")) {
-            rules += fmt::format("  - record: panel{}\n    expr: {}\n", panel.at("id").get<int>(),
-                                 target.at("expr").dump());
+/// Prometheus' own engine, fed with what twinsite prints.
+TEST_F(Promtool, every_query_of_the_dashboard_finds_something) {
+    using nlohmann::json;
+    json series = json::array();
+    const std::string printed = every_metric();
+    for (const std::string_view line : lines(printed)) {
+        if (const auto blank = line.rfind(' '); line.starts_with("ha_cluster_")) {
+            series.push_back(
+                {{"series", line.substr(0, blank)}, {"values", line.substr(blank + 1)}});
         }
     }
-    const auto checked = run({"check", "rules", scratch.write("rules.yml", rules)});
-    EXPECT_EQ(checked.exit_code, 0) << checked.out << checked.err;
+    json queries = json::array();
+    const json dashboard = json::parse(text_of("grafana.json"));
+    for (const auto& panel : dashboard.at("panels")) {
+        for (const auto& target : panel.at("targets")) {
+            const json one = {{"labels", "{}"}, {"value", 1}};
+            queries.push_back(
+                {{"expr", fmt::format("count({}) > bool 0", target.at("expr").get<std::string>())},
+                 {"eval_time", "0m"},
+                 {"exp_samples", json::array({one})}});
+        }
+    }
+    ASSERT_GT(queries.size(), 10U);
+    const json test = {{"interval", "1m"}, {"input_series", series}, {"promql_expr_test", queries}};
+    const json file = {{"tests", json::array({test})}}; // JSON is YAML
+    const auto tried = run({"test", "rules", scratch.write("test.yml", file.dump(1))});
+    EXPECT_EQ(tried.exit_code, 0) << tried.out << tried.err;
 }
 
 } // namespace

@@ -55,6 +55,7 @@ Result<process::Output> chromium(const ScratchDirectory& scratch, const Screen& 
         {browser(), "--headless", "--no-sandbox", "--disable-gpu", "--disable-dev-shm-usage",
          "--hide-scrollbars", "--no-first-run", "--run-all-compositor-stages-before-draw",
          fmt::format("--user-data-dir={}", (scratch.path() / "profile").string()),
+         "--enable-blink-features=ComputedAccessibilityInfo", // computedRole, computedName
          // 0 is dark, 1 is light.
          fmt::format("--blink-settings=preferredColorScheme={}", screen.dark ? 0 : 1),
          fmt::format("--window-size={},{}", screen.width, height), "--virtual-time-budget=3000"},

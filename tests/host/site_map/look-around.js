@@ -40,7 +40,27 @@ const crossings = () => [...document.querySelectorAll("line.crossing")].map(line
     contrast: contrast(numbers(getComputedStyle(line).stroke), background(line.ownerSVGElement)),
     vmBox: box([...line.closest(".wire").querySelectorAll(".vm")].find(e => e.firstChild.data.trim() === line.dataset.vm)),
     lunBox: box(line.closest(".wire").querySelector(".lun:not(.copy)"))}));
+// Roles and names are the browser's own: what it hands to a screen reader.
+const all = [...document.body.querySelectorAll("*")];
+const withRole = (...roles) => all.filter(e => roles.includes(e.computedRole));
+const landmarks = withRole("banner", "navigation", "main", "region");
+const spoken = () => ({
+    language: document.documentElement.lang,
+    landmarks: landmarks.map(e => e.computedRole + (e.computedName ? " " + e.computedName : "")),
+    outside: [...document.body.children].filter(e => e.localName !== "script" && !landmarks.includes(e))
+        .map(e => e.localName),
+    headings: withRole("heading").map(e => Number(e.localName[1])),
+    tablesWithoutHeader: all.filter(e => e.localName === "table" && !e.querySelector("th")).length,
+    mutePictures: all.filter(e => e.localName === "svg" && !e.ariaHidden && !e.computedName).length});
+const keyboard = () => ({
+    stops: all.filter(e => e.tabIndex >= 0).map(e => {
+        e.focus({focusVisible: true, preventScroll: true});
+        return {name: e.computedName, focused: document.activeElement === e,
+                leadsTo: e.hash ? document.querySelector(e.hash)?.textContent ?? "" : ""};
+    }),
+    scrollsByMouseOnly: all.filter(e => /auto|scroll/.test(getComputedStyle(e).overflow) && e.tabIndex < 0).length});
 const seen = {
+    spoken: spoken(), keyboard: keyboard(),
     width: innerWidth, scrollWidth: document.documentElement.scrollWidth,
     dark: matchMedia("(prefers-color-scheme:dark)").matches,
     texts: texts(), crossings: crossings(),

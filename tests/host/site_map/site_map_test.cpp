@@ -160,6 +160,37 @@ TEST_F(SiteMapPage, a_line_joins_each_vm_with_its_lun_in_the_other_site) {
     }
 }
 
+TEST_F(SiteMapPage, a_screen_reader_finds_every_part_by_its_name) {
+    const json seen = see(wide);
+    ASSERT_TRUE(seen.is_object());
+    const json& spoken = seen["spoken"];
+    EXPECT_EQ(spoken["language"], "en");
+    EXPECT_THAT(spoken["landmarks"].get<std::vector<std::string>>(),
+                ::testing::IsSupersetOf({"banner", "navigation", "main", "region rz1", "region rz2",
+                                         "region LUNs", "region Findings"}));
+    EXPECT_EQ(spoken["outside"], json::array());
+    EXPECT_EQ(spoken["tablesWithoutHeader"], 0);
+    EXPECT_EQ(spoken["mutePictures"], 0);
+    int before = 0;
+    for (const int level : spoken["headings"]) {
+        EXPECT_LE(level, before + 1) << spoken["headings"];
+        before = level;
+    }
+}
+
+TEST_F(SiteMapPage, the_first_key_leads_to_the_findings_and_nothing_needs_a_mouse) {
+    const json seen = see(phone);
+    ASSERT_TRUE(seen.is_object());
+    const json& stops = seen["keyboard"]["stops"];
+    ASSERT_FALSE(stops.empty());
+    EXPECT_EQ(stops.front()["leadsTo"], "Findings");
+    for (const json& stop : stops) {
+        EXPECT_TRUE(stop["focused"]) << stop;
+        EXPECT_NE(stop["leadsTo"], "") << stop;
+    }
+    EXPECT_EQ(seen["keyboard"]["scrollsByMouseOnly"], 0);
+}
+
 /// TWINSITE_SCREENSHOTS=DIRECTORY keeps the pictures (docs/images/site-map.png is one of them).
 TEST_F(SiteMapPage, can_be_photographed) {
     const char* wanted = std::getenv("TWINSITE_SCREENSHOTS"); // NOLINT(concurrency-mt-unsafe)

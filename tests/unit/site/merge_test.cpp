@@ -267,12 +267,26 @@ TEST(Merge, refuses_a_node_that_the_cluster_does_not_know) {
     EXPECT_THAT(merged.error().message, HasSubstr("rz2-b"));
 }
 
-TEST(Merge, refuses_an_old_schema) {
-    Xml live = fresh_cluster();
-    live.set("validate-with", "pacemaker-2.10");
-    const auto merged = merge_cib(live, render_cib(example_topology()));
-    ASSERT_FALSE(merged);
-    EXPECT_THAT(merged.error().message, HasSubstr("cibadmin --upgrade"));
+TEST(Merge, changes_only_a_cib_whose_schema_it_knows) {
+    const std::pair<const char*, const char*> table[] = {
+        {"pacemaker-3.1", ""},
+        {"pacemaker-3.10", ""},
+        {"pacemaker-4.0", ""},
+        {"pacemaker-4.7", ""},
+        {"pacemaker-2.10", "cibadmin --upgrade"},
+        {"pacemaker-3.0", "cibadmin --upgrade"},
+        {"none", "cibadmin --upgrade"},
+        {"pacemaker-", "not understood"},
+        {"pacemaker-4.x", "not understood"},
+        {"pacemaker-5.0", "install a newer twinsite"},
+        {"pacemaker-10.1", "install a newer twinsite"}};
+    for (const auto& [schema, words] : table) {
+        Xml live = fresh_cluster();
+        live.set("validate-with", schema);
+        const auto merged = merge_cib(live, render_cib(example_topology()));
+        EXPECT_EQ(merged.has_value(), *words == 0) << schema;
+        EXPECT_THAT(merged ? "" : merged.error().message, HasSubstr(words)) << schema;
+    }
 }
 
 } // namespace
