@@ -142,7 +142,7 @@ private:
     /// If the sites lost each other now: the direction in which each LUN diverges.
     void preview() {
         out_ += page::part("preview", "If the sites lose each other now") +
-                "<table><tr><th>LUN</th><th>resync afterwards</th><th>VMs</th></tr>\n";
+                "<table><tr><th>LUN</th><th>resync</th><th>VMs</th></tr>\n";
         for (const LunEntry& lun : map_.luns) {
             std::string direction = "<span class=\"bad\">nobody writes</span>";
             for (const std::string& site : map_.sites) {

@@ -13,7 +13,7 @@ h1{font-size:1.4rem}h2{font-size:1.15rem;margin:.2rem 0 .5rem}h3{font-size:1rem;
 .bar{height:.6rem;background:var(--line);border-radius:.3rem;overflow:hidden;margin-top:.2rem}.bar i{display:block;height:100%;background:var(--ok)}.bar i.full{background:var(--bad)}
 .vm{display:inline-block;border:2px solid;border-left-width:.5rem;border-radius:.4rem;padding:.1rem .5rem;margin:.15rem .2rem .15rem 0;max-width:100%}
 .home0{border-color:var(--home0)}.home1{border-color:var(--home1)}.bad{color:var(--bad);font-weight:600}.ok{color:var(--ok)}
-table{border-collapse:collapse;width:100%}td,th{border-bottom:1px solid var(--line);padding:.25rem .4rem;text-align:left;vertical-align:top}
+table{border-collapse:collapse;width:100%}td,th{border-bottom:1px solid var(--line);padding:.25rem .4rem;text-align:left;vertical-align:top;min-width:4em}
 .part{margin-top:1rem}
 nav{margin:.4rem 0 .8rem}nav a{color:var(--home1);display:inline-block;padding:.2rem .8rem .2rem 0}
 .wire{display:grid;grid-template-columns:minmax(0,1fr) clamp(2.5rem,14vw,9rem) minmax(0,1fr);padding:.5rem 0;border-top:1px solid var(--line)}
