@@ -110,6 +110,15 @@ Names the_witness(const SitePlan& plan) {
     wires.emplace_back("witness");
     return wires;
 }
+Names every_arbiter(const SitePlan& plan) {
+    return plan.arbitrated ? each_with(plan.node_names, {"twinsite-arbiter"}) : Names{};
+}
+Names the_etcd(const SitePlan& plan) {
+    return plan.arbitrated ? Names{"witness:etcd"} : Names{};
+}
+Names wire_of_the_etcd(const SitePlan& plan) {
+    return plan.arbitrated ? Names{"witness:cluster"} : Names{};
+}
 Names wrong_clocks(const SitePlan& plan) {
     return each_with(plan.node_names, {"-7200", "-45", "45", "7200", "260000"});
 }
@@ -260,6 +269,17 @@ const std::vector<FaultKind> kinds{
              f, fmt::format("twinsite resolve {} --keep {} --yes", first_of(what), rest_of(what)));
      },
      nothing},
+    {"arbiter-killed", 5, 0, 0, every_arbiter,
+     [](const Fault& f) { return signal_daemon(f, "KILL"); }, nothing},
+    {"arbiter-stopped", 5, 2, 20, every_arbiter,
+     [](const Fault& f) { return signal_daemon(f, "STOP"); },
+     [](const Fault& f) { return signal_daemon(f, "CONT"); }},
+    {"etcd-killed", 4, 0, 0, the_etcd, [](const Fault& f) { return signal_daemon(f, "KILL"); },
+     nothing},
+    {"etcd-stopped", 3, 2, 20, the_etcd, [](const Fault& f) { return signal_daemon(f, "STOP"); },
+     [](const Fault& f) { return signal_daemon(f, "CONT"); }},
+    {"etcd-slow", 3, 3, 20, wire_of_the_etcd,
+     [](const Fault& f) { return disturb(f, "delay 400ms 300ms"); }, calm},
 };
 
 } // namespace

@@ -107,11 +107,13 @@ void LabControl::keep_logs(const std::filesystem::path& folder,
         std::filesystem::copy_file(state_folder() / "console" / (node + ".log"),
                                    folder / (node + ".console.log"),
                                    std::filesystem::copy_options::overwrite_existing, ignored);
-        std::filesystem::copy_file(state_folder() / "node" / node / "sbd.log",
-                                   folder / (node + ".sbd.log"),
-                                   std::filesystem::copy_options::overwrite_existing, ignored);
+        for (const char* log : {"sbd.log", "arbiter.log"}) {
+            std::filesystem::copy_file(state_folder() / "node" / node / log,
+                                       folder / (node + "." + log),
+                                       std::filesystem::copy_options::overwrite_existing, ignored);
+        }
     }
-    std::filesystem::copy_file(state_folder() / "pdus" / "witness.log", folder / "witness.log",
+    std::filesystem::copy_file(state_folder() / "console" / "witness.log", folder / "witness.log",
                                std::filesystem::copy_options::overwrite_existing, ignored);
     std::filesystem::copy(state_folder() / "serial", folder / "serial",
                           std::filesystem::copy_options::recursive |

@@ -55,6 +55,7 @@ SitePlan plan_from(const Json& topology) {
         plan.pdus.push_back(name);
     }
     plan.witness = topology.contains("witness");
+    plan.arbitrated = plan.witness && topology.at("witness").contains("etcd");
     return plan;
 }
 

@@ -35,6 +35,7 @@ struct SitePlan {
     std::map<std::string, Guest> guests;
     std::vector<std::string> pdus;
     bool witness = false;
+    bool arbitrated = false;
 
     [[nodiscard]] std::string site_of(const std::string& node) const;
     [[nodiscard]] std::vector<std::string> guest_names() const;

@@ -144,8 +144,8 @@ def lay_out_topology(arguments):
     topology = json.loads(Path(arguments.topology).read_text())
     if arguments.majority or arguments.arbitrated:
         topology["policy"]["isolation"] = "majority" if arguments.majority else "arbitrated"
-        topology["witness"] = ({"address": witness.ADDRESS} if arguments.majority
-                               else {"etcd": [f"http://{witness.ADDRESS}:{witness.ETCD_PORT}"]})  # fmt: skip
+        members = [f"http://{witness.ADDRESS}:{witness.ETCD_PORT + each}" for each in range(arguments.etcd_members)]
+        topology["witness"] = {"address": witness.ADDRESS} if arguments.majority else {"etcd": members}
         for node in topology["nodes"].values():
             node["watchdog"] = "/dev/watchdog1"
     if arguments.two_feeds:
@@ -211,6 +211,10 @@ def keep_logs():
 
 
 def exec_on(arguments):
+    if arguments.node == witness.NAME:
+        code, said = witness.execute(" ".join(arguments.words))
+        print(said, end="")
+        sys.exit(code)
     remote.replace_by_session(current().node(arguments.node), arguments.words)
 
 
@@ -331,6 +335,7 @@ def parser():
                          help='isolation policy "majority": a witness at a third place, watchdogs')
     command.add_argument("--arbitrated", action="store_true",
                          help='isolation policy "arbitrated": an etcd at a third place, watchdogs')
+    command.add_argument("--etcd-members", type=int, choices=(1, 3), default=1, help="of that etcd")
     command.add_argument("--two-feeds", action="store_true",
                          help="nodes with two supplies take the second from a second PDU of their site")
     command.add_argument("--bmc", action="store_true", help="every node has a Redfish BMC, which is tried before its outlets")
@@ -354,7 +359,7 @@ def parser():
     command = add("machine", lambda a: machine.require(LAB_MIB, 0, a.build_mib), "whether this machine has what a lab needs")
     command.add_argument("--build-mib", type=int, default=0, help="disk for a build in the current folder")
     add("down", lambda arguments: down(), "end it completely")
-    command = add("exec", exec_on, "run a command on a node")
+    command = add("exec", exec_on, "run a command on a node, or on the witness when that is an etcd")
     command.add_argument("node")
     command.add_argument("words", nargs=argparse.REMAINDER)
     for name, help in (("cut", "cut the inter-site link, or a node's"), ("join", "mend it")):

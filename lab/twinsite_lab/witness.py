@@ -1,6 +1,8 @@
 """The witness: corosync-qnetd or etcd on a small node at a third place, with its own wire to each site."""
 
 import shutil
+import time
+import uuid
 from urllib.parse import urlsplit
 
 from . import network, small_node
@@ -24,14 +26,31 @@ wait
 """
 
 
-# The isolation policy "arbitrated" has it. Its disk is the node's memory: it forgets when it is switched off.
-ETCD_COMMAND = f"""\
-mkdir -p /tmp/etcd
-GOMAXPROCS=1 /lab/own/etcd --name witness --data-dir /tmp/etcd \
-    --listen-client-urls http://$ADDRESS:{ETCD_PORT} --advertise-client-urls http://$ADDRESS:{ETCD_PORT} &
-until ss -Hltn | grep -q ':{ETCD_PORT} '; do sleep 0.1; done
+# The isolation policy "arbitrated" has it, with a member for each URL of the topology. Its disk is the node's memory, in
+# /tmp/etcd. Each is started again when it ends. The node has no ssh: it takes its orders from a folder.
+ETCD_COMMAND = """\
+mkdir -p /tmp/etcd /lab/own/orders
+members=$(for port in $PORTS; do printf 'etcd%s=http://127.0.0.1:1%s,' $port $port; done)
+for port in $PORTS; do
+    while :; do
+        GOMAXPROCS=1 /lab/own/etcd --name etcd$port --data-dir /tmp/etcd/$port --quota-backend-bytes 16777216 \
+            --listen-client-urls http://$ADDRESS:$port --advertise-client-urls http://$ADDRESS:$port \
+            --listen-peer-urls http://127.0.0.1:1$port --initial-advertise-peer-urls http://127.0.0.1:1$port \
+            --initial-cluster "${members%,}"
+        sleep 1
+    done &
+done
+for port in $PORTS; do
+    until ss -Hltn | grep -q ":$port "; do sleep 0.1; done
+done
 touch /lab/own/serves
-wait
+while sleep 0.5; do
+    for order in /lab/own/orders/*.sh; do
+        [ -e "$order" ] || continue
+        sh "$order" >"${order%.sh}.said" 2>&1
+        echo $? >"$order.exit" && rm "$order" && mv "$order.exit" "${order%.sh}.exit"
+    done
+done
 """
 
 
@@ -64,8 +83,25 @@ def start(layout):
     own.mkdir(parents=True)
     if is_etcd(layout):
         shutil.copy(find_etcd(), own / "etcd")
-    command = f"ADDRESS={address}\n" + (ETCD_COMMAND if is_etcd(layout) else COMMAND)
-    small_node.start(layout, NAME, MAC, [address], command, MEMORY_MIB)
+    ports = [str(urlsplit(url).port or ETCD_PORT) for url in layout.topology["witness"].get("etcd", [])]
+    command = f"ADDRESS={address} PORTS='{' '.join(ports)}'\n" + (ETCD_COMMAND if ports else COMMAND)
+    small_node.start(layout, NAME, MAC, [address], command, MEMORY_MIB * max(1, len(ports)))
+
+
+def execute(line, timeout=120):
+    """A shell line on the etcd's node. Returns its exit code and what it printed."""
+    folder = STATE / "node" / NAME / "orders"
+    if not folder.exists():
+        raise LabError("only the witness of the policy arbitrated takes commands")
+    order = folder / uuid.uuid4().hex
+    order.write_text(line + "\n")
+    order.rename(order.with_suffix(".sh"))
+    deadline = time.monotonic() + timeout
+    while not order.with_suffix(".exit").exists():
+        if time.monotonic() > deadline:
+            raise LabError(f"the witness did not finish within {timeout} s: {line}")
+        time.sleep(0.05)
+    return int(order.with_suffix(".exit").read_text()), order.with_suffix(".said").read_text(errors="replace")
 
 
 def set_wire(site, up):

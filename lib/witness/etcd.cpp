@@ -53,8 +53,9 @@ Result<http::Target> target_of(const std::string& url, const Access& access) {
 
 class Etcd final : public Witness {
 public:
-    Etcd(std::vector<std::unique_ptr<http::Client>> members, std::string prefix)
+    Etcd(std::vector<std::unique_ptr<http::Client>> members, std::string prefix, const Clock& clock)
         : members_(std::move(members))
+        , clock_(clock)
         , prefix_(std::move(prefix)) {}
 
     Status renew_lease(Milliseconds life, const Deadline& deadline) override {
@@ -78,7 +79,7 @@ public:
 
 private:
     /// The member that answered last, then the others. Where none helps, what one of them said
-    /// tells more than the silence of another.
+    /// tells more than the silence of another. One that has had no time is the first the next time.
     Result<std::string> ask(const std::string& path, const std::string& body,
                             const Deadline& deadline) {
         Error error{ErrorKind::unreachable, ""};
@@ -91,11 +92,15 @@ private:
                 error = answer.error();
             }
             now_ = (now_ + 1) % members_.size();
+            if (deadline.passed(clock_)) {
+                break;
+            }
         }
         return fail(std::move(error));
     }
 
     std::vector<std::unique_ptr<http::Client>> members_;
+    const Clock& clock_;
     std::size_t now_ = 0;
     std::string prefix_;
     std::int64_t lease_ = 0;
@@ -113,7 +118,8 @@ Result<std::unique_ptr<Witness>> open(const Access& access, Clock& clock) {
     if (members.empty()) {
         return fail(ErrorKind::invalid_config, "no URL of a witness is given");
     }
-    return std::make_unique<Etcd>(std::move(members), fmt::format("twinsite/{}/", access.cluster));
+    return std::make_unique<Etcd>(std::move(members), fmt::format("twinsite/{}/", access.cluster),
+                                  clock);
 }
 
 } // namespace twinsite::witness

@@ -19,7 +19,11 @@ endfunction()
 twinsite_scenarios(demonstration LABEL cluster TIMEOUT 1500 SOURCES demonstration_test.cpp)
 twinsite_scenarios(mirror LABEL scenarios TIMEOUT 2400 SOURCES mirror_test.cpp)
 twinsite_scenarios(isolation LABEL scenarios TIMEOUT 2400 SOURCES isolation_test.cpp)
-twinsite_scenarios(arbitrated LABEL scenarios TIMEOUT 2400 SOURCES arbitrated_test.cpp)
+twinsite_scenarios(arbitrated LABEL scenarios TIMEOUT 7200 SOURCES arbitrated_test.cpp arbitrated_lab.cpp
+                   arbitrated_cuts_test.cpp arbitrated_shapes_test.cpp arbitrated_witness_test.cpp)
+target_compile_definitions(test_cluster_arbitrated PRIVATE TWINSITE_LAB_FOLDER="${PROJECT_SOURCE_DIR}/lab"
+                                                           TWINSITE_BUILD_FOLDER="${PROJECT_BINARY_DIR}")
+target_link_libraries(test_cluster_arbitrated PRIVATE nlohmann_json::nlohmann_json)
 twinsite_scenarios(cold_start LABEL scenarios TIMEOUT 2400 SOURCES cold_start_test.cpp)
 twinsite_scenarios(deploy LABEL scenarios TIMEOUT 5400 SOURCES deploy_test.cpp empty_lab.cpp)
 twinsite_scenarios(systemd LABEL scenarios TIMEOUT 2400 SOURCES systemd_test.cpp empty_lab.cpp)

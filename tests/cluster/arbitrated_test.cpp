@@ -1,7 +1,6 @@
 // The isolation policy "arbitrated" on real nodes, with a real etcd at the third place.
 #include "lab/scenario/arbitrated_events.hpp"
-#include "lab/scenario/sites.hpp"
-#include "tests/cluster/lab_session.hpp"
+#include "tests/cluster/arbitrated_lab.hpp"
 
 #include <fmt/format.h>
 #include <gtest/gtest.h>
@@ -11,18 +10,13 @@ namespace {
 
 using std::chrono::seconds;
 
-class Arbitrated : public ::testing::TestWithParam<Event> {
-protected:
-    static void SetUpTestSuite() { LabSession::choose("topology.json", {"--arbitrated"}); }
-    static void TearDownTestSuite() { LabSession::end(); }
-};
+class Arbitrated : public ArbitratedLab {};
 
 TEST_P(Arbitrated, event) {
     play(GetParam());
 }
 
-INSTANTIATE_TEST_SUITE_P(Events, Arbitrated, ::testing::ValuesIn(arbitrated_events()),
-                         [](const auto& event) { return event.param.id; });
+INSTANTIATE_TEST_SUITE_P(Events, Arbitrated, ::testing::ValuesIn(arbitrated_events()), id_of);
 
 /// The LUN is in the other site, and a VM with much memory is still on its way there. Its old host
 /// goes on in the cut, and has the VM until it has stopped it.

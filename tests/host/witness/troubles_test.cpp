@@ -3,12 +3,15 @@
 #include "tests/support/pdu_simulation.hpp"
 #include "tests/support/scratch_directory.hpp"
 
+#include <twinsite/base/file.hpp>
 #include <twinsite/process/command.hpp>
 #include <twinsite/witness/witness.hpp>
 
 #include <fmt/format.h>
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
+#include <netinet/in.h>
+#include <sys/socket.h>
 
 #include <memory>
 
@@ -117,6 +120,22 @@ TEST_F(WitnessTroubles, one_of_three_members_may_end) {
         const auto back = opened({.urls = {servers[ends]->url()}, .cluster = "test"});
         ASSERT_TRUE(comes(*back, *servers[ends]));
     }
+}
+
+TEST_F(WitnessTroubles, members_that_hang_do_not_keep_it_from_the_one_that_answers) {
+    EtcdServer server(scratch.path());
+    ASSERT_TRUE(comes(*opened({.urls = {server.url()}, .cluster = "test"}), server));
+    SKIP_WITHOUT(server)
+    const FileDescriptor deaf(::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0));
+    const std::uint16_t port = testing::free_port();
+    const sockaddr_in address{AF_INET, htons(port), {htonl(INADDR_LOOPBACK)}, {}};
+    // NOLINTNEXTLINE(cppcoreguidelines-pro-type-reinterpret-cast): the sockets API is made so.
+    ASSERT_EQ(::bind(deaf.get(), reinterpret_cast<const sockaddr*>(&address), sizeof address), 0);
+    ASSERT_EQ(::listen(deaf.get(), 16), 0);
+    const std::string hangs = fmt::format("http://127.0.0.1:{}", port);
+    const auto witness = opened({.urls = {hangs, hangs, server.url()}, .cluster = "test"});
+    EXPECT_FALSE(witness->commit({}, within(1'500)));
+    EXPECT_TRUE(witness->commit({}, within(1'500)));
 }
 
 /// An authority, a certificate of 127.0.0.1 for the etcd, and one for a host.

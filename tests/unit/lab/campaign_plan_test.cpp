@@ -20,6 +20,7 @@ SitePlan two_sites(bool witness) {
     plan.guests = {{"rot", {"a", "red", "red", 0}}};
     plan.pdus = {"pdu-a"};
     plan.witness = witness;
+    plan.arbitrated = witness;
     return plan;
 }
 
@@ -52,7 +53,7 @@ TEST(CampaignPlan, every_kind_is_played_and_only_where_it_can_happen) {
             }
         }
         EXPECT_EQ(played.contains("witness-cut"), witness);
-        EXPECT_EQ(played.size(), fault_kinds().size() - (witness ? 0 : 1));
+        EXPECT_EQ(played.size(), fault_kinds().size() - (witness ? 0 : 6));
     }
 }
 

@@ -1,0 +1,186 @@
+// The isolation policy "arbitrated" where wires fail in every way, and something else with them.
+#include "tests/cluster/arbitrated_lab.hpp"
+
+#include <fmt/format.h>
+
+#include <cstdlib>
+
+namespace twinsite::lab {
+namespace {
+
+using std::chrono::seconds;
+
+const Names rz1{"rz1-a", "rz1-b"};
+const Names rz2{"rz2-a", "rz2-b"};
+const Names on_red{"rosa", "rot"};
+const Names on_blue{"blau", "cyan"};
+
+void pass(Story& story, Milliseconds time) {
+    story.must(story.stage().hold(time, [] { return std::string(); }), "time passes");
+}
+
+/// TWINSITE_CUT_MINUTES=60 for an hour.
+EventResult long_cut(Stage& stage) {
+    const char* minutes = std::getenv("TWINSITE_CUT_MINUTES"); // NOLINT(concurrency-mt-unsafe)
+    Story story(stage);
+    story.cut();
+    story.await_status("rz1-a", "beyond");
+    story.run("rz1-a", "jq '.vms.rot.priority = 11' /etc/twinsite/topology.json >/tmp/other.json");
+    story.tell(story.run("rz1-a", "! twinsite --topology /tmp/other.json apply --yes 2>&1"));
+    story.run("rz1-a", "test \"$(crm_resource -r vm_rot --meta -g priority)\" != 11");
+    story.all_count(minutes == nullptr ? seconds(15) : std::chrono::minutes(std::stoi(minutes)));
+    story.must(story.lab().join(), "join");
+    return story.end();
+}
+
+EventResult mirrors_alone_are_cut(Stage& stage) {
+    Story story(stage);
+    story.must(story.lab().cut({"sites", "storage"}), "cut");
+    await_writes_in_cut(story);
+    story.all_count(seconds(15));
+    story.must(story.lab().join(), "join");
+    return story.end();
+}
+
+EventResult flaps(Stage& stage) {
+    Story story(stage);
+    for (const int down : {1, 3, 5, 7, 9}) {
+        story.must(story.lab().cut(), "cut");
+        pass(story, seconds(down));
+        story.must(story.lab().join(), "join");
+        pass(story, seconds(3));
+    }
+    return story.end();
+}
+
+EventResult one_way(Stage& stage) {
+    Story story(stage);
+    for (const std::string& node : rz1) {
+        story.deafen(node, rz2);
+    }
+    await_writes_in_cut(story);
+    story.all_count(seconds(15));
+    for (const std::string& node : rz1) {
+        story.hear_again(node);
+    }
+    return story.end();
+}
+
+/// Each part has one host of each site: one part has to go on, with everything.
+EventResult diagonal(Stage& stage) {
+    Story story(stage);
+    const Names one{"rz1-a", "rz2-b"};
+    const Names other{"rz1-b", "rz2-a"};
+    for (std::size_t each = 0; each < one.size(); ++each) {
+        story.deafen(one[each], other);
+        story.deafen(other[each], one);
+    }
+    story.await(seconds(60), "blau is silent", [&] { return still_heard(stage, {"blau"}); });
+    story.await_in("rz1", stage.plan().guest_names());
+    for (const std::string& node : stage.plan().node_names) {
+        story.hear_again(node);
+    }
+    return story.end(other, {"rosa", "blau", "cyan"});
+}
+
+EventResult isolate(Stage& stage, const std::string& node, bool pdu_answers) {
+    Story story(stage);
+    const bool storage = stage.plan().nodes.at(node).storage;
+    const Names its = guests_on(story, node);
+    if (!pdu_answers) {
+        story.must(story.lab().power("pdu-rz1", "hang"), "its PDU does not answer");
+    }
+    story.must(story.lab().cut({node}), "cut");
+    story.await(seconds(180), "its guest runs elsewhere", [&] {
+        return stage.heard_on(its.front()) == node ? "not yet" : stage.missing_counts(its);
+    });
+    story.await_in(storage ? "rz2" : "rz1", on_red);
+    story.must(story.lab().power("pdu-rz1", "resume"), "its PDU answers");
+    story.must(story.lab().join({node}), "join");
+    return story.end({node}, storage ? on_red : its);
+}
+
+/// The other site's copy is stale by then.
+EventResult storage_host_dies_in_a_cut(Stage& stage) {
+    Story story(stage);
+    story.cut();
+    story.all_count(seconds(5));
+    story.must(story.lab().power("rz1-a", "off"), "pull the plug");
+    story.stay_down(on_red, seconds(20));
+    story.must(story.lab().power("rz1-a", "on"), "put it back");
+    story.await_in("rz1", on_red);
+    story.all_count(seconds(5));
+    story.must(story.lab().join(), "join");
+    return story.end({"rz1-a"}, on_red);
+}
+
+EventResult site_reboots_in_a_cut(Stage& stage) {
+    Story story(stage);
+    story.cut();
+    story.all_count(seconds(5));
+    story.must(story.lab().power("rz2", "reset"), "reset");
+    story.await_in("rz2", on_blue);
+    story.all_count(seconds(5));
+    story.must(story.lab().join(), "join");
+    return story.end(rz2, on_blue);
+}
+
+EventResult cut_while_a_lun_is_away(Stage& stage) {
+    Story story(stage);
+    story.run("rz2-a", "twinsite drain site rz1 --yes --wait 200", seconds(250));
+    await_settled(story, "rz2-a");
+    story.cut();
+    story.all_count(seconds(20));
+    story.must(story.stage().wait(seconds(5), [&] { return missing_in(stage, "rz2"); }), "in rz2");
+    story.must(story.lab().join(), "join");
+    story.await(seconds(120), "rz1 is given back", [&] {
+        const auto done = story.lab().on("rz2-a", "twinsite undrain site rz1 --yes");
+        return done ? "" : done.error().message;
+    });
+    return story.end();
+}
+
+/// Corosync keeps the last vote of a hanging arbiter for as long as memberships change.
+EventResult arbiter_hangs_while_links_flap(Stage& stage) {
+    Story story(stage);
+    story.run("rz2-a", "pkill -STOP -x twinsite-arbite");
+    for (int flap = 0; flap < 4; ++flap) {
+        story.must(story.lab().cut(), "cut");
+        pass(story, seconds(6));
+        story.must(story.lab().join(), "join");
+        pass(story, seconds(2));
+    }
+    return story.end(rz2, on_blue);
+}
+
+class ArbitratedCuts : public ArbitratedLab {};
+
+TEST_P(ArbitratedCuts, event) {
+    play(GetParam());
+}
+
+INSTANTIATE_TEST_SUITE_P(
+    Events, ArbitratedCuts,
+    ::testing::Values(
+        Event{"long_cut", "a cut lasts, and somebody wants to change the cluster", long_cut},
+        Event{"mirrors_cut", "only the storage network between the sites fails",
+              mirrors_alone_are_cut},
+        Event{"flaps", "the link fails five times, for 1 to 9 s", flaps},
+        Event{"one_way", "one site hears nothing of the other, which still hears it", one_way},
+        Event{"diagonal", "two parts with one host of each site", diagonal},
+        Event{"isolated_host", "a compute host loses its networks",
+              [](Stage& stage) { return isolate(stage, "rz1-b", true); }},
+        Event{"isolated_host_silent_pdu", "the same, and its PDU does not answer",
+              [](Stage& stage) { return isolate(stage, "rz1-b", false); }},
+        Event{"isolated_storage_host", "a storage host loses its networks",
+              [](Stage& stage) { return isolate(stage, "rz1-a", true); }},
+        Event{"storage_host_in_cut", "a storage host dies in a cut, and comes back in it",
+              storage_host_dies_in_a_cut},
+        Event{"site_reboots", "a whole site boots anew in a cut", site_reboots_in_a_cut},
+        Event{"lun_away", "a cut while a LUN is in the other site", cut_while_a_lun_is_away},
+        Event{"arbiter_hangs", "an arbiter hangs while the link flaps",
+              arbiter_hangs_while_links_flap}),
+    id_of);
+
+} // namespace
+} // namespace twinsite::lab
