@@ -31,10 +31,11 @@ std::string view(const xmlChar* text) {
     return text == nullptr ? std::string() : reinterpret_cast<const char*>(text);
 }
 
-std::string reason_of(const xmlParserCtxt& parser) {
-    const xmlError& error = parser.lastError;
-    return fmt::format("line {}: {}", error.line,
-                       printable(trim(error.message == nullptr ? "unreadable" : error.message)));
+std::string reason_of(xmlParserCtxt& parser) {
+    const xmlError* error = xmlCtxtGetLastError(&parser);
+    return error == nullptr || error->message == nullptr
+               ? "unreadable"
+               : fmt::format("line {}: {}", error->line, printable(trim(error->message)));
 }
 
 Result<Document> parse(std::string_view text, int options) {

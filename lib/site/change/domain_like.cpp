@@ -98,9 +98,8 @@ Xml domain_like(const Xml& model, const NewDomain& wanted,
     domain.children.insert(domain.children.begin(), first.begin(), first.end());
     Xml& devices = domain.ensure("devices");
     const auto disk = std::find_if(devices.children.begin(), devices.children.end(), is_disk);
-    const Xml own = disk == devices.children.end()
-                        ? Xml{"disk", {}, {{"target", {{"dev", "vda"}, {"bus", "virtio"}}, {}}}}
-                        : *disk;
+    const Xml usual{"disk", {}, {{"target", {{"dev", "vda"}, {"bus", "virtio"}}, {}}}};
+    const Xml own = disk == devices.children.end() ? usual : *disk;
     std::erase_if(devices.children, is_disk);
     devices.children.insert(devices.children.begin(), disk_like(own, wanted.lun, wanted.volume));
     for (Xml& device : devices.children) {

@@ -2,6 +2,7 @@
 #include <twinsite/site/site_map.hpp>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <set>

@@ -2,6 +2,7 @@
 #include "tests/unit/arbiter/world.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 

@@ -8,6 +8,7 @@
 #include "tests/unit/arbiter/world.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 

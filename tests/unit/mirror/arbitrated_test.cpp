@@ -9,6 +9,7 @@
 #include "tests/unit/mirror/fake_mirror.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 

@@ -12,6 +12,7 @@
 #include <twinsite/site/what_if.hpp>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <gmock/gmock.h>
 
 namespace twinsite::site {
