@@ -1,9 +1,12 @@
 #include "cli/prediction.hpp"
 
+#include "cli/live.hpp"
 #include "cli/settle.hpp"
 #include "cli/stop_first.hpp"
 
+#include <twinsite/arbiter/client.hpp>
 #include <twinsite/base/deadline.hpp>
+#include <twinsite/base/text.hpp>
 #include <twinsite/cluster/quorum.hpp>
 #include <twinsite/cluster/simulation.hpp>
 #include <twinsite/process/command.hpp>
@@ -16,6 +19,7 @@
 #include <fmt/format.h>
 
 #include <cstdio>
+#include <filesystem>
 
 namespace twinsite::cli {
 
@@ -175,6 +179,23 @@ Status still_harmless(cluster::Configuration& live, const Prediction& prediction
                                        : fail(would_interrupt(again.interruptions.size()));
 }
 
+/// Under "arbitrated" both sides of a cut have the quorum, and a CIB of their own.
+Status refuse_in_a_cut(const cluster::Configuration& live) {
+    std::error_code none;
+    if (!live.acts() || !std::filesystem::exists(arbiter::socket_file, none)) {
+        return {};
+    }
+    const auto beyond = arbiter_state().beyond;
+    if (beyond.empty()) {
+        return {};
+    }
+    return fail(ErrorKind::conflict,
+                fmt::format("{} cannot be reached and may change the cluster too, and only one "
+                            "side's changes are kept when the sites meet again; nothing was "
+                            "changed. Repair the link first.",
+                            join(beyond, ", ")));
+}
+
 } // namespace
 
 Status permitted(const Prediction& prediction, const Consent& consent) {
@@ -195,6 +216,7 @@ Status make_change(const Options& options, cluster::Configuration& live,
         }
     };
     const auto waited = TRY(wait_for_migrations(live, tell));
+    TRY(refuse_in_a_cut(live));
     if (waited && !consent.allow_restarts) {
         TRY(still_harmless(live, prediction, *waited));
     }

@@ -52,8 +52,9 @@ Exit exit_for_error(const Error& error);
 /// What a change lacks: --allow-restarts or --yes. Error conflict, whose sentence says so.
 Status permitted(const Prediction& prediction, const Consent& consent);
 
-/// Waits for VMs that are on their way, then changes the cluster. "applied" in DOCUMENT tells a
-/// program how it went: true, false, or null when the cluster did not say.
+/// Waits for VMs that are on their way, then changes the cluster, unless that is cut in two.
+/// "applied" in DOCUMENT tells a program how it went: true, false, or null when the cluster did not
+/// say.
 Status make_change(const Options& options, cluster::Configuration& live,
                    const Prediction& prediction, const Consent& consent, Json& document);
 
