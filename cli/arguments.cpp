@@ -45,7 +45,7 @@ void describe_file_commands(CLI::App& app, Arguments& all) {
     render->add_option("--node", all.render.node,
                        "With sbd: the node it is for; by default this one");
     render->add_option("--for", all.render.pacemaker,
-                       "For this version of Pacemaker, e.g. 3.0.2; by default for any");
+                       "For this version of Pacemaker and its pcs, e.g. 3.0.2; by default for any");
     render->callback(
         [&all] { all.action = [&all] { return run_render(all.options, all.render); }; });
 

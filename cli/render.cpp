@@ -86,7 +86,9 @@ Exit render_cib(const Options& options, const RenderOptions& render,
         return report(options, version.error(), Exit::usage);
     }
     const site::Xml cib = site::render_cib(topology, *version);
-    put(render.format == "pcs"     ? site::render_pcs(cib)
+    // pcs 0.12 is the one for Pacemaker 3.
+    const auto syntax = version->front() >= 3 ? site::PcsSyntax::newer : site::PcsSyntax::older;
+    put(render.format == "pcs"     ? site::render_pcs(cib, syntax)
         : render.format == "crmsh" ? site::render_crmsh(cib)
                                    : site::to_text(cib));
     return Exit::fine;

@@ -1,5 +1,6 @@
 #include "lib/site/model/quoting.hpp"
 
+#include <twinsite/base/text.hpp>
 #include <twinsite/site/shell_forms.hpp>
 
 #include <fmt/format.h>
@@ -59,43 +60,50 @@ std::string utilization(const Xml& element, std::string_view command, std::strin
                           : fmt::format("p {} utilization {}{}\n", command, id, values);
 }
 
-std::string resource_commands(const Xml& resource) {
+std::string resource_commands(const Xml& resource, PcsSyntax syntax) {
+    const bool newer = syntax == PcsSyntax::newer;
     if (resource.name == "primitive") {
         return primitive_command(resource, "") +
                utilization(resource, "resource", resource.get("id"));
     }
     if (resource.name == "clone") {
-        return primitive_command(
-            resource.children.front(),
-            fmt::format(" clone {}{}", resource.get("id"), pairs(resource, "meta_attributes")));
+        return primitive_command(resource.children.front(),
+                                 fmt::format(" clone {}{}{}", resource.get("id"),
+                                             newer ? " --future meta" : "",
+                                             pairs(resource, "meta_attributes")));
     }
     std::string text;
     for (const Xml& member : resource.children) {
-        text += primitive_command(member, fmt::format(" --group {}", resource.get("id")));
+        text += primitive_command(
+            member, fmt::format(" {}group {}", newer ? "--future " : "--", resource.get("id")));
     }
     return text;
 }
 
-std::string rule_text(const Xml& rule) {
-    std::string text;
+std::string rule_text(const Xml& rule, PcsSyntax syntax) {
+    std::string options;
     for (const auto& [key, value] : rule.attributes) {
         if (key == "role" || key == "score" || key == "id") {
-            text += fmt::format(" {}={}", key, value);
+            options += fmt::format(" {}={}", key, value);
         }
     }
-    bool first = true;
-    for (const Xml& expression : rule.children) {
-        if (!first) {
-            text += fmt::format(" {}", rule.get("boolean-op"));
-        }
-        first = false;
-        text += fmt::format(" {} {} {}", shell_word(expression.get("attribute")),
-                            expression.get("operation"), shell_word(expression.get("value")));
+    const auto word = [syntax](std::string_view text) {
+        return syntax == PcsSyntax::older ? shell_word(text) : std::string(text);
+    };
+    std::vector<std::string> expressions;
+    for (const Xml& each : rule.children) {
+        expressions.push_back(fmt::format("{} {} {}", word(each.get("attribute")),
+                                          each.get("operation"), word(each.get("value"))));
     }
-    return text;
+    const std::string all = join(expressions, fmt::format(" {} ", rule.get("boolean-op")));
+    return fmt::format("{} {}", options, syntax == PcsSyntax::older ? all : shell_word(all));
 }
 
-std::string location_command(const Xml& constraint) {
+std::string score_of(const Xml& constraint, PcsSyntax syntax) {
+    return fmt::format("{}{}", syntax == PcsSyntax::older ? "" : "score=", constraint.get("score"));
+}
+
+std::string location_command(const Xml& constraint, PcsSyntax syntax) {
     const std::string resource(constraint.get("rsc"));
     const Xml* rule = constraint.child("rule");
     if (constraint.child("resource_set") != nullptr ||
@@ -105,17 +113,17 @@ std::string location_command(const Xml& constraint) {
     }
     if (rule != nullptr) {
         return fmt::format("p constraint location {} rule constraint-id={}{}\n", resource,
-                           constraint.get("id"), rule_text(*rule));
+                           constraint.get("id"), rule_text(*rule, syntax));
     }
     return fmt::format("p constraint location add {} {} {} {} --force\n", constraint.get("id"),
-                       resource, constraint.get("node"), constraint.get("score"));
+                       resource, constraint.get("node"), score_of(constraint, syntax));
 }
 
-std::string colocation_command(const Xml& constraint) {
+std::string colocation_command(const Xml& constraint, PcsSyntax syntax) {
     std::string text = fmt::format(
         "p constraint colocation add {} with {}{} {}", constraint.get("rsc"),
         constraint.has("with-rsc-role") ? fmt::format("{} ", constraint.get("with-rsc-role")) : "",
-        constraint.get("with-rsc"), constraint.get("score"));
+        constraint.get("with-rsc"), score_of(constraint, syntax));
     for (const char* option : {"node-attribute", "influence"}) {
         if (constraint.has(option)) {
             text += fmt::format(" {}={}", option, constraint.get(option));
@@ -140,7 +148,7 @@ std::string order_command(const Xml& constraint) {
 
 } // namespace
 
-std::string render_pcs(const Xml& cib) {
+std::string render_pcs(const Xml& cib, PcsSyntax syntax) {
     const Xml& configuration = *cib.child("configuration");
     std::string text =
         "#!/bin/bash\n# Written by twinsite render --format pcs.\n"
@@ -162,13 +170,13 @@ std::string render_pcs(const Xml& cib) {
         text += utilization(node, "node", node.get("uname"));
     }
     for (const Xml& resource : configuration.child("resources")->children) {
-        text += resource_commands(resource);
+        text += resource_commands(resource, syntax);
     }
     for (const Xml& constraint : configuration.child("constraints")->children) {
         if (constraint.name == "rsc_location") {
-            text += location_command(constraint);
+            text += location_command(constraint, syntax);
         } else if (constraint.name == "rsc_colocation") {
-            text += colocation_command(constraint);
+            text += colocation_command(constraint, syntax);
         } else {
             text += order_command(constraint);
         }

@@ -133,6 +133,14 @@ TEST_F(Forms, pcs_makes_the_same_configuration) {
                 "{ cat err.txt >&2; exit 1; }");
 }
 
+TEST_F(Forms, pcs_for_pacemaker_3_finds_nothing_deprecated) {
+    if (script_in_root("pcs --version", scratch.path()).out.starts_with("0.11.")) {
+        GTEST_SKIP() << "the nodes' root has pcs 0.11: ./run fresh trixie unit";
+    }
+    expect_same("twinsite render --format pcs --for 3.0 > load.sh; bash load.sh made.xml 2>err.txt "
+                "&& ! grep -i deprecat err.txt >&2 || { cat err.txt >&2; exit 1; }");
+}
+
 TEST_F(Forms, crmsh_makes_the_same_configuration) {
     expect_same("twinsite render --format crmsh > load.crm\n"
                 "export CIB_file=/files/made.xml; crm -F configure load update load.crm 2>&1");
