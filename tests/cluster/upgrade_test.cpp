@@ -24,7 +24,7 @@ void upgrade(Script& script, const std::string& node) {
     const std::string other = stage.observer(node);
     script.run(other, fmt::format("twinsite drain node {} --yes --wait 250", node), seconds(300));
     script.run(node, leave_cluster, seconds(60));
-    script.must(script.lab().order({"upgrade", node, after}, seconds(120)), "upgrade " + node);
+    script.must(script.lab().order({"upgrade", node, after}, seconds(200)), "upgrade " + node);
     script.await(seconds(90), node + " is back", [&] {
         const auto view = stage.lab().cluster(other);
         if (!view) {
@@ -38,7 +38,8 @@ void upgrade(Script& script, const std::string& node) {
     await_home(script, seconds(200));
     script.tell(fmt::format("{}: {}", node,
                             script.run(node, "pacemakerd --version | head -n 1; "
-                                             "qemu-system-x86_64 --version | head -n 1")));
+                                             "qemu-system-x86_64 --version | head -n 1; "
+ "dpkg-query -W -f '${Package} ${db:Status-Status}' twinsite")));
 }
 
 EventResult one_after_the_other(Stage& stage) {
@@ -46,6 +47,10 @@ EventResult one_after_the_other(Stage& stage) {
     await_home(script, seconds(120));
     for (const std::string& node : stage.plan().node_names) {
         upgrade(script, node);
+        const bool last = node == stage.plan().node_names.back();
+        const std::string said = script.run(node, "twinsite check --live 2>&1 | grep mixed-versions; true");
+        script.must(said.empty() == last, "check --live tells whether versions are mixed: " + said);
+        script.tell(said);
     }
     script.must_not_restart();
     return script.done();
