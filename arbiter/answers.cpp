@@ -55,11 +55,12 @@ Reply Arbiter::about_host(std::string_view question, const std::string& host) {
         return {Proof::given, 0, copies_beside(host)};
     }
     if (!has_lease() || !witness_error_.empty()) {
-        const bool enough = members_.size() >= plan_.hosts.quorum() && !members_.contains(host);
-        return question == question::condemn && enough
-                   ? Reply{Proof::given, 0, "these hosts are quorate without the witness"}
-                   : Reply{Proof::refused, 0,
-                           fmt::format("the witness is needed: {}", witness_error_)};
+        const bool enough = without(members_, {host}).size() >= plan_.hosts.quorum();
+        const bool may = question == question::off ||
+                         (question == question::condemn && !members_.contains(host));
+        return may && enough ? Reply{Proof::given, 0, "these hosts are quorate without the witness"}
+                             : Reply{Proof::refused, 0,
+                                     fmt::format("the witness is needed: {}", witness_error_)};
     }
     if (question == question::contained) {
         return reply(is_contained(plan_.hosts, here, seen_, host));
@@ -81,6 +82,34 @@ Reply Arbiter::about_host(std::string_view question, const std::string& host) {
                 record_death(seen_, host, true));
 }
 
+Reply Arbiter::about_member(const std::string& host) const {
+    const auto since = member_since_.find(host);
+    if (since == member_since_.end()) {
+        return {Proof::refused, 0, fmt::format("{} is no member", printable(host))};
+    }
+    const auto ms =
+        std::chrono::duration_cast<Milliseconds>(adapters_.clock.now() - since->second).count();
+    return has_lease() || members_.size() > plan_.hosts.quorum()
+               ? Reply{Proof::given, ms, fmt::format("{} is a member", host)}
+               : Reply{Proof::not_yet, ms,
+                       fmt::format("without {} and the witness the others would end too", host)};
+}
+
+void Arbiter::prove_death(const std::string& host) {
+    const auto verdict = [&] {
+        return is_dead_by_time(plan_.hosts, standing(), seen_, host, silence_of(host),
+                               plan_.bounds);
+    };
+    if (host.empty() || seen_.is_dead(host) || verdict().proof != Proof::given) {
+        return;
+    }
+    turn(); // what was true a second ago proves nothing about a host
+    if (const Verdict now = verdict(); witness_error_.empty() && now.proof == Proof::given &&
+                                       commit(record_death(seen_, host, true))) {
+        log::notice("{}", now.reason);
+    }
+}
+
 /// A LUN whose copies have lost each other: whether the one here is written alone.
 Reply Arbiter::about_lun(std::string_view question, const Parted& parted) {
     if (!has_lease() || !witness_error_.empty()) {
@@ -94,6 +123,7 @@ Reply Arbiter::about_lun(std::string_view question, const Parted& parted) {
         return {Proof::refused, 0,
                 "the witness is new, and does not know whether the other site wrote it alone"};
     }
+    prove_death(parted.peer);
     const Verdict verdict =
         may_promote(plan_.hosts, standing(), decision_, seen_, parted, plan_.notice);
     if (question == question::seize) {
@@ -172,6 +202,9 @@ Reply Arbiter::answer(const std::vector<std::string>& words) {
     }
     if (const auto looked = look(); !looked) {
         return {Proof::refused, 0, looked.error().message};
+    }
+    if (question == question::spare) {
+        return about_member(name);
     }
     for (const std::string_view each : {question::contained, question::condemn, question::off,
                                         question::confirmed, question::dead, question::copies}) {

@@ -63,9 +63,11 @@ Status Arbiter::look() {
     ring_since_ = adapters_.clock.now();
     for (const std::string& host : without(plan_.hosts.all(), members)) {
         gone_since_.try_emplace(host, ring_since_);
+        member_since_.erase(host);
     }
     for (const std::string& host : members) {
         gone_since_.erase(host);
+        member_since_.try_emplace(host, ring_since_);
     }
     members_ = std::move(members);
     log::notice("members: {}", fmt::join(members_, ", "));

@@ -66,6 +66,9 @@ private:
     Reply done(const Verdict& verdict, const std::optional<Transaction>& transaction);
 
     Reply about_host(std::string_view question, const std::string& host);
+    [[nodiscard]] Reply about_member(const std::string& host) const;
+    /// Pacemaker may have fenced HOST while the witness was away, and does not do it again.
+    void prove_death(const std::string& host);
     Reply about_lun(std::string_view question, const Parted& parted);
     Reply about_solo(std::string_view question, const std::string& lun, std::int64_t revision);
     [[nodiscard]] std::string copies_beside(const std::string& host) const;
@@ -81,6 +84,7 @@ private:
     TimePoint ring_since_;
     bool was_quorate_ = false;
     std::map<std::string, TimePoint> gone_since_;
+    std::map<std::string, TimePoint> member_since_;
     // The witness
     WitnessState seen_;
     std::optional<Presence> written_{}; ///< by this process, with its lease

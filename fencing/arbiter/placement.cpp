@@ -43,6 +43,9 @@ Result<Placement> Placement::read(std::string_view text) {
         if (node.attribute("online") == "true") {
             placement.online_.insert(node.attribute("name"));
         }
+        if (node.attribute("unclean") == "true") {
+            placement.unclean_.insert(node.attribute("name"));
+        }
     }
     for_each_resource(root.child("resources"), [&](const xml::Element& resource) {
         const std::string role = resource.attribute("role");

@@ -21,6 +21,10 @@ public:
     /// Promoted on a host that is here, or nowhere while a lost host still has a copy: it was being
     /// moved. Pacemaker forgets what ran on a lost host as soon as that one counts as fenced.
     [[nodiscard]] bool may_be_promoted_here(std::string_view mirror) const;
+    /// It takes part in the cluster, which wants it fenced all the same: a stop has failed there.
+    [[nodiscard]] bool is_online_and_unclean(std::string_view host) const {
+        return online_.contains(host) && unclean_.contains(host);
+    }
 
 private:
     struct Entry {
@@ -30,6 +34,7 @@ private:
     };
     std::vector<Entry> entries_;
     std::set<std::string, std::less<>> online_;
+    std::set<std::string, std::less<>> unclean_;
 };
 
 /// A constraint of contained(): the VM may still run on HOST, and is started nowhere else.

@@ -14,6 +14,7 @@ namespace twinsite::fencing {
 namespace {
 
 using arbiter::Proof;
+using arbiter::Verdict;
 namespace question = arbiter::question;
 
 constexpr Milliseconds ask_again{300};
@@ -23,16 +24,47 @@ constexpr Milliseconds joined_for_certain{30'000};
 
 } // namespace
 
-Status Steps::wait_for(std::string_view question, const std::string& host, bool final) {
-    Result<arbiter::Reply> reply = arbiter::Reply{};
+Status Steps::wait_for(const std::function<Result<Verdict>()>& ask) {
+    Result<Verdict> verdict = Verdict{};
     poll_until(clock_, deadline_, ask_again, [&] {
-        reply = ask_({std::string(question), host});
-        return reply && (reply->proof == Proof::given || (final && reply->proof == Proof::refused));
+        verdict = ask();
+        return verdict && verdict->proof != Proof::not_yet;
     });
-    if (!reply) {
-        return fail(reply.error());
+    if (!verdict) {
+        return fail(verdict.error());
     }
-    return reply->proof == Proof::given ? Status{} : fail(ErrorKind::conflict, reply->reason);
+    return verdict->proof == Proof::given ? Status{} : fail(ErrorKind::conflict, verdict->reason);
+}
+
+Result<Verdict> Steps::ask(std::string_view question, const std::string& host, bool final) {
+    const auto reply = TRY(ask_({std::string(question), host}));
+    return Verdict{reply.proof == Proof::refused && !final ? Proof::not_yet : reply.proof,
+                   reply.reason};
+}
+
+Result<Verdict> Steps::allowed(const std::string& host) {
+    const auto member = TRY(ask_({std::string(question::spare), host}));
+    if (member.proof == Proof::refused) {
+        return ask(question::condemn, host, false);
+    }
+    if (member.proof == Proof::not_yet) {
+        return Verdict{Proof::not_yet, member.reason};
+    }
+    const Milliseconds member_for(member.revision);
+    const Verdict anyway = arbiter::may_fence_member(host, member_for, false);
+    if (anyway.proof != Proof::refused) {
+        return anyway;
+    }
+    const Placement now = TRY(placement());
+    return arbiter::may_fence_member(host, member_for, now.is_online_and_unclean(host));
+}
+
+/// While it waits, its device does nothing else, and Pacemaker may wait for that.
+Result<Verdict> Steps::dead(const std::string& host) {
+    const auto member = TRY(ask_({std::string(question::spare), host}));
+    return member.proof == Proof::refused
+               ? ask(question::dead, host, false)
+               : Verdict{Proof::refused, fmt::format("{} is a member of this cluster", host)};
 }
 
 Result<Placement> Steps::placement() {
@@ -122,22 +154,24 @@ Status Steps::release_vms(const arbiter::Reply& state) {
 }
 
 Status Steps::contained(const std::string& host) {
-    TRY(wait_for(question::contained, host, true));
+    const auto beyond_a_cut = [&] { return ask(question::contained, host, true); };
+    TRY(wait_for(beyond_a_cut));
     const Placement now = TRY(placement());
     TRY(bar_copies(host, now));
     TRY(hold_vms(host, now));
     // Last: when it is back among the members, a success would end it there.
-    return wait_for(question::contained, host, true);
+    return wait_for(beyond_a_cut);
 }
 
 Status Steps::prove(const std::string& step, const std::string& host) {
     if (step == "contained") {
         return contained(host);
     }
-    return wait_for(step == "allowed" ? question::condemn
-                    : step == "noted" ? question::off
-                                      : question::dead,
-                    host, false);
+    return wait_for([&] {
+        return step == "allowed" ? allowed(host)
+               : step == "noted" ? ask(question::off, host, false)
+                                 : dead(host);
+    });
 }
 
 Result<ExitCode> Steps::status(const std::string& host) {

@@ -34,8 +34,12 @@ public:
     Status release_vms(const arbiter::Reply& state);
 
 private:
-    /// Asks until it is given; a refusal is the end only where it is FINAL.
-    Status wait_for(std::string_view question, const std::string& host, bool final);
+    /// Asks until it is given or refused.
+    Status wait_for(const std::function<Result<arbiter::Verdict>()>& ask);
+    /// A refusal is the end only where it is FINAL.
+    Result<arbiter::Verdict> ask(std::string_view question, const std::string& host, bool final);
+    Result<arbiter::Verdict> allowed(const std::string& host);
+    Result<arbiter::Verdict> dead(const std::string& host);
     Status contained(const std::string& host);
     Result<Placement> placement();
     /// No copy here that follows one on HOST gets promoted, whatever Pacemaker makes of its

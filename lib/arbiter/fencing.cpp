@@ -69,6 +69,22 @@ Verdict may_fence(const Hosts& hosts, const Standing& here, const WitnessState& 
     return {Proof::given, fmt::format("nobody of {} shows a sign of life", site)};
 }
 
+Verdict may_fence_member(const std::string& target, Milliseconds member_for, bool unclean) {
+    constexpr Milliseconds known_to_pacemaker{5'000};
+    // A request from before its return has been refused at every level by then.
+    constexpr Milliseconds no_request_is_older{60'000};
+    if (member_for < known_to_pacemaker) {
+        return {Proof::not_yet, fmt::format("{} has just come back", target)};
+    }
+    return unclean || member_for >= no_request_is_older
+               ? Verdict{Proof::given,
+                         fmt::format("{} is a member, and its own cluster asks", target)}
+               : Verdict{Proof::refused,
+                         fmt::format("{} is back, and no longer unclean; on request a "
+                                     "member is fenced after its first minute",
+                                     target)};
+}
+
 Verdict is_dead_by_time(const Hosts& hosts, const Standing& here, const WitnessState& seen,
                         const std::string& target, const Silence& silence, const Bounds& bounds) {
     if (here.members.contains(target)) {

@@ -153,6 +153,16 @@ EventResult arbiter_hangs_while_links_flap(Stage& stage) {
     return story.end(rz2, on_blue);
 }
 
+/// The host is a member, and shows every sign of life.
+EventResult stop_fails(Stage& stage) {
+    Story story(stage);
+    story.run("rz1-b", "printf '#!/bin/sh\\nexit 1\\n' >/tmp/agent && chmod +x /tmp/agent && "
+                       "mount --bind /tmp/agent /usr/lib/ocf/resource.d/twinsite/vm");
+    await_fenced(story, "rz1-b", "rz1-a");
+    story.await_in("rz1", {"rosa"});
+    return story.end({"rz1-b"}, {"rosa"});
+}
+
 class ArbitratedCuts : public ArbitratedLab {};
 
 TEST_P(ArbitratedCuts, event) {
@@ -167,6 +177,7 @@ INSTANTIATE_TEST_SUITE_P(
               mirrors_alone_are_cut},
         Event{"flaps", "the link fails five times, for 1 to 9 s", flaps},
         Event{"one_way", "one site hears nothing of the other, which still hears it", one_way},
+        Event{"stop_fails", "a VM cannot be stopped on a living host", stop_fails},
         Event{"diagonal", "two parts with one host of each site", diagonal},
         Event{"isolated_host", "a compute host loses its networks",
               [](Stage& stage) { return isolate(stage, "rz1-b", true); }},

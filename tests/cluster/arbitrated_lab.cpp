@@ -52,14 +52,20 @@ void Story::await_status(const std::string& node, const std::string& words) {
 
 void Story::deafen(const std::string& node, const Names& others) {
     run(node,
-        fmt::format("modprobe nf_tables && iptables -A INPUT -j DROP -s $(jq -r '[.nodes[\"{}\"]"
-                    ".addresses.cluster[]] | join(\",\")' /etc/twinsite/topology.json)",
+        fmt::format(R"(modprobe -a sch_ingress cls_u32 act_gact && for wire in cluster0 storage0; do
+    tc qdisc add dev $wire ingress || exit
+    for from in $(jq -r '.nodes["{}"].addresses.cluster[]' /etc/twinsite/topology.json); do
+        tc filter add dev $wire ingress protocol ip u32 match ip src $from action drop || exit
+    done
+done)",
                     fmt::join(others, "\", \"")));
 }
 
 void Story::hear_again(const std::string& node) {
     await(seconds(120), node + " hears all again", [&] {
-        const auto done = lab().on(node, "modprobe nf_tables && iptables -F");
+        const auto done = lab().on(
+            node,
+            "for wire in cluster0 storage0; do tc qdisc delete dev $wire ingress; done; true");
         return done ? "" : done.error().message;
     });
 }

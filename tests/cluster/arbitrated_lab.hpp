@@ -46,6 +46,12 @@ protected:
     static void TearDownTestSuite() { LabSession::end(); }
 };
 
+/// Instead of its bytes.
+inline void PrintTo(const Event& event,
+                    std::ostream* out) { // NOLINT(readability-identifier-naming)
+    *out << event.id;
+}
+
 inline std::string id_of(const ::testing::TestParamInfo<Event>& event) {
     return event.param.id;
 }

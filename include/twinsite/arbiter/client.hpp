@@ -24,7 +24,10 @@ bool is_in_charge(const std::filesystem::path& configuration = corosync_file);
 namespace question {
 inline constexpr std::string_view contained = "contained"; ///< HOST
 inline constexpr std::string_view condemn = "condemn";     ///< HOST: it may lose its power
-inline constexpr std::string_view off = "off";             ///< HOST: it has lost its power
+/// HOST: refused when it is no member; given when the others go on without it, else not yet. The
+/// revision is for how many ms it has been one.
+inline constexpr std::string_view spare = "spare";
+inline constexpr std::string_view off = "off"; ///< HOST: it has lost its power
 /// HOST: an operator has looked, and it has no power. Refused while it shows signs of life.
 inline constexpr std::string_view confirmed = "confirmed";
 inline constexpr std::string_view dead = "dead"; ///< HOST: proven by time
@@ -36,7 +39,7 @@ inline constexpr std::string_view luns = "luns"; ///< VM: given, with the LUNs t
 inline constexpr std::string_view peer_was_unpromoted = "peer-was-unpromoted";
 inline constexpr std::string_view go_on = "go-on";     ///< the promoted copy here, written alone
 inline constexpr std::string_view promote = "promote"; ///< the same for a copy to be promoted
-inline constexpr std::string_view would_promote = "would-promote"; ///< changes nothing
+inline constexpr std::string_view would_promote = "would-promote"; ///< takes nothing
 /// Also where the other site wrote alone: an operator accepts that this is lost.
 inline constexpr std::string_view seize = "seize";
 inline constexpr std::string_view solo = "solo";         ///< LUN: given, with its revision

@@ -26,6 +26,11 @@ Verdict is_contained(const Hosts& hosts, const Standing& here, const WitnessStat
 Verdict may_fence(const Hosts& hosts, const Standing& here, const WitnessState& seen,
                   const std::string& target);
 
+/// Pacemaker wants a host fenced that has been a member for MEMBER_FOR: because a stop failed there
+/// or an operator asks, or still from a cut that is over. UNCLEAN: the cluster sees it online, and
+/// wants it fenced now.
+Verdict may_fence_member(const std::string& target, Milliseconds member_for, bool unclean);
+
 /// For how long, on the own steady clock.
 struct Silence {
     Milliseconds gone{0}; ///< no member here

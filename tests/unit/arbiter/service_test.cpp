@@ -291,9 +291,14 @@ class Tools final : public process::CommandRunner {
 public:
     std::vector<std::string> barred;
     std::string constraints; ///< the VMs held back
+    bool unclean = false;    ///< b1 is online, and has to be fenced
 
     Result<process::Output> run(const process::Command& command, const Deadline&) override {
         const std::string line = fmt::format("{}", fmt::join(command.argv, " "));
+        if (line.starts_with("crm_mon ") && unclean) {
+            return said(R"(<pacemaker-result><nodes><node name="b1" online="true" unclean="true"/>
+                </nodes><resources/></pacemaker-result>)");
+        }
         if (line.starts_with("crm_mon ")) {
             return said(R"(<pacemaker-result><nodes><node name="a1" online="true"/>
                 <node name="b1" online="false"/></nodes><resources>
@@ -341,6 +346,51 @@ TEST_F(Service, a_contained_host_has_no_copy_promoted_here) {
     const auto dead = steps.prove("dead", "b1");
     ASSERT_FALSE(dead);
     EXPECT_THAT(dead.error().message, HasSubstr("signs of life"));
+}
+
+TEST_F(Service, a_member_is_fenced_when_the_cluster_wants_it_and_not_for_a_cut_that_is_over) {
+    struct Row {
+        int member_s;
+        bool unclean;
+        bool fenced;
+    };
+    int ring = 8;
+    for (const Row& row : {Row{0, false, false}, Row{0, true, true}, Row{30, false, false},
+                           Row{30, true, true}, Row{60, false, true}}) {
+        a1.join(fmt::format("1.{}", ring += 4), {1, 2});
+        a1.join(fmt::format("1.{}", ring += 4), {1, 2, 3, 4});
+        clock.pause(Milliseconds(1'000 * row.member_s));
+        Tools tools;
+        tools.unclean = row.unclean;
+        const auto deadline = Deadline::after(clock, Milliseconds(8'000));
+        fencing::Steps steps([&](const auto& words) { return a1.arbiter.answer(words); }, tools,
+                             clock, deadline);
+        EXPECT_EQ(steps.prove("allowed", "b1").has_value(), row.fenced) << row.member_s;
+        EXPECT_FALSE(steps.prove("dead", "b1"));
+        EXPECT_FALSE(deadline.passed(clock)) << "no level keeps Pacemaker waiting";
+    }
+}
+
+TEST_F(Service, a_host_is_fenced_without_the_witness_and_its_lun_taken_when_that_is_back) {
+    for (int turn = 0; turn < 2; ++turn) { // until the witness is trusted
+        clock.pause(Milliseconds(61'000));
+        a1.turn();
+    }
+    a1.witness.answers = false;
+    ASSERT_TRUE(shared.commit({{}, {{"present/b1", {}}}}, "b1"));
+    a1.join("1.8", {1, 2, 4});
+    clock.pause(Milliseconds(10'000));
+    EXPECT_EQ(proof(a1, {"condemn", "b1"}), Proof::given);
+    EXPECT_EQ(proof(a1, {"off", "b1"}), Proof::given);
+    EXPECT_EQ(proof(a1, {"spare", "b2"}), Proof::not_yet) << "two hosts have no quorum";
+    a1.witness.answers = true;
+    a1.turn();
+    EXPECT_NE(proof(a1, {"promote", "blue", "90000"}), Proof::given);
+    for (int second = 0; second < 30; ++second) {
+        clock.pause(Milliseconds(1'000));
+        a1.turn();
+    }
+    EXPECT_EQ(proof(a1, {"promote", "blue", "90000"}), Proof::given);
 }
 
 TEST_F(Service, a_vm_that_was_being_moved_waits_until_the_other_side_must_have_stopped_it) {
