@@ -63,7 +63,11 @@ Reply Arbiter::about_host(std::string_view question, const std::string& host) {
                                      fmt::format("the witness is needed: {}", witness_error_)};
     }
     if (question == question::contained) {
-        return reply(is_contained(plan_.hosts, here, seen_, host));
+        Reply contained = reply(is_contained(plan_.hosts, here, seen_, host));
+        for (const auto& [id, name] : plan_.names) {
+            contained.revision = name == host ? id : contained.revision;
+        }
+        return contained;
     }
     if (question == question::condemn) {
         return done(may_fence(plan_.hosts, here, seen_, host), condemn(seen_, plan_.hosts, host));

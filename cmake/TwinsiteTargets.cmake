@@ -73,6 +73,16 @@ function(twinsite_library name)
   endif()
 endfunction()
 
+# twinsite_soname(VARIABLE NAME FILE...): libNAME.so.N among FILE. What is opened at run time has to be of the ABI whose
+# headers were compiled with.
+function(twinsite_soname variable name)
+  list(FILTER ARGN INCLUDE REGEX "/lib${name}\\.so$")
+  list(GET ARGN 0 link)
+  file(REAL_PATH ${link} file)
+  string(REGEX MATCH "lib${name}\\.so\\.[0-9]+" soname ${file})
+  set(${variable} ${soname} PARENT_SCOPE)
+endfunction()
+
 # A program carries the C++ runtime: half of what a monitor costs would be to link it at start. As an object, fmt comes
 # before the shared library, which is then not needed.
 add_library(twinsite_fmt OBJECT lib/fmt/format.cpp)

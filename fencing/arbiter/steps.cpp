@@ -36,16 +36,29 @@ Status Steps::wait_for(const std::function<Result<Verdict>()>& ask) {
     return verdict->proof == Proof::given ? Status{} : fail(ErrorKind::conflict, verdict->reason);
 }
 
-Result<Verdict> Steps::ask(std::string_view question, const std::string& host, bool final) {
+Result<Verdict> Steps::ask(std::string_view question, const std::string& host) {
     const auto reply = TRY(ask_({std::string(question), host}));
-    return Verdict{reply.proof == Proof::refused && !final ? Proof::not_yet : reply.proof,
-                   reply.reason};
+    return Verdict{reply.proof == Proof::given ? Proof::given : Proof::not_yet, reply.reason};
+}
+
+/// Corosync's links know that a cut is over some tenths of a second before its membership does. A
+/// success that is on its way by then reaches HOST, which resets itself.
+Result<Verdict> Steps::is_beyond_a_cut(const std::string& host) {
+    const auto reply = TRY(ask_({std::string(question::contained), host}));
+    if (reply.proof == Proof::given) {
+        const auto links = runner_.run_ok({{"corosync-cfgtool", "-n"}, {}, {}}, deadline_);
+        if (links &&
+            links->find(fmt::format("nodeid: {} reachable", reply.revision)) != std::string::npos) {
+            return Verdict{Proof::not_yet, fmt::format("the link to {} is back", host)};
+        }
+    }
+    return Verdict{reply.proof, reply.reason};
 }
 
 Result<Verdict> Steps::allowed(const std::string& host) {
     const auto member = TRY(ask_({std::string(question::spare), host}));
     if (member.proof == Proof::refused) {
-        return ask(question::condemn, host, false);
+        return ask(question::condemn, host);
     }
     if (member.proof == Proof::not_yet) {
         return Verdict{Proof::not_yet, member.reason};
@@ -63,7 +76,7 @@ Result<Verdict> Steps::allowed(const std::string& host) {
 Result<Verdict> Steps::dead(const std::string& host) {
     const auto member = TRY(ask_({std::string(question::spare), host}));
     return member.proof == Proof::refused
-               ? ask(question::dead, host, false)
+               ? ask(question::dead, host)
                : Verdict{Proof::refused, fmt::format("{} is a member of this cluster", host)};
 }
 
@@ -154,7 +167,7 @@ Status Steps::release_vms(const arbiter::Reply& state) {
 }
 
 Status Steps::contained(const std::string& host) {
-    const auto beyond_a_cut = [&] { return ask(question::contained, host, true); };
+    const auto beyond_a_cut = [&] { return is_beyond_a_cut(host); };
     TRY(wait_for(beyond_a_cut));
     const Placement now = TRY(placement());
     TRY(bar_copies(host, now));
@@ -169,7 +182,7 @@ Status Steps::prove(const std::string& step, const std::string& host) {
     }
     return wait_for([&] {
         return step == "allowed" ? allowed(host)
-               : step == "noted" ? ask(question::off, host, false)
+               : step == "noted" ? ask(question::off, host)
                                  : dead(host);
     });
 }

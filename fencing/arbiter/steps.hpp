@@ -36,8 +36,9 @@ public:
 private:
     /// Asks until it is given or refused.
     Status wait_for(const std::function<Result<arbiter::Verdict>()>& ask);
-    /// A refusal is the end only where it is FINAL.
-    Result<arbiter::Verdict> ask(std::string_view question, const std::string& host, bool final);
+    /// What is refused now may be given later.
+    Result<arbiter::Verdict> ask(std::string_view question, const std::string& host);
+    Result<arbiter::Verdict> is_beyond_a_cut(const std::string& host);
     Result<arbiter::Verdict> allowed(const std::string& host);
     Result<arbiter::Verdict> dead(const std::string& host);
     Status contained(const std::string& host);

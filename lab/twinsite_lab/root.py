@@ -54,7 +54,9 @@ def machine_suite():
 
 
 def packages(suite):
-    return [*PACKAGES, *([FORMATTING[suite]] if suite in FORMATTING else [])]
+    if suite in FORMATTING:
+        return [*PACKAGES, FORMATTING[suite]]
+    return [name for name in PACKAGES if name != "libsnmp40"]  # the next Debian's comes with snmp
 
 
 def key(suite=None):

@@ -69,7 +69,11 @@ public:
     void wait_for(std::vector<pollfd>& all, int& timeout) override {
         Asked asked{all, all.size()};
         auto limit = static_cast<std::uint32_t>(timeout);
+#if SLIRP_CHECK_VERSION(4, 9, 0)
+        slirp_pollfds_fill_socket(slirp_.get(), &limit, add, &asked);
+#else
         slirp_pollfds_fill(slirp_.get(), &limit, add, &asked);
+#endif
         for (const Timer& timer : timers_) {
             if (timer.at_ms >= 0) {
                 const auto left = std::max<std::int64_t>(0, timer.at_ms - now_ns() / 1'000'000);
@@ -139,18 +143,15 @@ private:
         static_cast<Timer*>(timer)->at_ms = at_ms;
     }
 
-    static constexpr SlirpCb callbacks{
-        .send_packet = send_packet,
-        .guest_error = [](const char*, void*) {},
-        .clock_get_ns = [](void*) { return now_ns(); },
-        .timer_new = new_timer,
-        .timer_free = free_timer,
-        .timer_mod = set_timer,
-        .register_poll_fd = [](int, void*) {},
-        .unregister_poll_fd = [](int, void*) {},
-        .notify = [](void*) {},
-        .init_completed = nullptr,
+    static constexpr SlirpCb callbacks {
+        .send_packet = send_packet, .guest_error = [](const char*, void*) {},
+        .clock_get_ns = [](void*) { return now_ns(); }, .timer_new = new_timer,
+        .timer_free = free_timer, .timer_mod = set_timer, .register_poll_fd = [](int, void*) {},
+        .unregister_poll_fd = [](int, void*) {}, .notify = [](void*) {}, .init_completed = nullptr,
         .timer_new_opaque = nullptr,
+#if SLIRP_CHECK_VERSION(4, 9, 0)
+        .register_poll_socket = [](int, void*){}, .unregister_poll_socket = [](int, void*){},
+#endif
     };
 
     Send send_;

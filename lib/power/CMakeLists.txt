@@ -29,3 +29,5 @@ twinsite_library(
           table_walk.cpp
   LINK twinsite_base twinsite_http
   PRIVATE PkgConfig::netsnmp ${CMAKE_DL_LIBS} nlohmann_json::nlohmann_json)
+twinsite_soname(netsnmp_soname netsnmp ${netsnmp_LINK_LIBRARIES})
+set_source_files_properties(net_snmp_library.cpp PROPERTIES COMPILE_DEFINITIONS TWINSITE_NETSNMP="${netsnmp_soname}")

@@ -7,10 +7,11 @@ namespace twinsite::power::net_snmp {
 namespace {
 
 Result<Library> find_all() {
-    OpenedLibrary library({"libnetsnmp.so.40"});
+    OpenedLibrary library({TWINSITE_NETSNMP});
     if (!library.installed()) {
         return fail(ErrorKind::not_installed,
-                    "PDUs that speak SNMP need net-snmp's library: install the package libsnmp40");
+                    "PDUs that speak SNMP need net-snmp's library " TWINSITE_NETSNMP
+                    ": install its package (libsnmp40 on Debian 12)");
     }
     Library found;
     library.find(found.free_enginetime, "free_enginetime")
@@ -41,7 +42,7 @@ Result<Library> find_all() {
         .find(found.priv_type, "usm_lookup_priv_type")
         .find(found.last_error, "snmp_errno");
     if (!library.complete()) {
-        return fail(ErrorKind::not_installed, "libnetsnmp.so.40 lacks functions");
+        return fail(ErrorKind::not_installed, TWINSITE_NETSNMP " lacks functions");
     }
     return found;
 }

@@ -80,13 +80,15 @@ EventResult diagonal(Stage& stage) {
     for (const std::string& node : stage.plan().node_names) {
         story.hear_again(node);
     }
-    return story.end(other, {"rosa", "blau", "cyan"});
+    return story.end(other, stage.plan().guest_names());
 }
 
 EventResult isolate(Stage& stage, const std::string& node, bool pdu_answers) {
     Story story(stage);
     const bool storage = stage.plan().nodes.at(node).storage;
-    const Names its = guests_on(story, node);
+    const Names its{storage ? "rot" : "rosa"};
+    story.place("rot", "rz1-a");
+    story.place("rosa", "rz1-b");
     if (!pdu_answers) {
         story.must(story.lab().power("pdu-rz1", "hang"), "its PDU does not answer");
     }
@@ -156,6 +158,8 @@ EventResult arbiter_hangs_while_links_flap(Stage& stage) {
 /// The host is a member, and shows every sign of life.
 EventResult stop_fails(Stage& stage) {
     Story story(stage);
+    story.place("rot", "rz1-a");
+    story.place("rosa", "rz1-b");
     story.run("rz1-b", "printf '#!/bin/sh\\nexit 1\\n' >/tmp/agent && chmod +x /tmp/agent && "
                        "mount --bind /tmp/agent /usr/lib/ocf/resource.d/twinsite/vm");
     await_fenced(story, "rz1-b", "rz1-a");

@@ -14,6 +14,15 @@ Story::Story(Stage& stage)
          "it begins at home");
 }
 
+void Story::place(const std::string& guest, const std::string& node) {
+    if (stage().heard_on(guest) != node) {
+        run(node, fmt::format("crm_resource -r vm_{0} --move --node {1} && crm_resource --wait && "
+                              "crm_resource -r vm_{0} --clear",
+                              guest, node));
+        await_home(*this, seconds(60));
+    }
+}
+
 void Story::cut() {
     must(lab().cut(), "cut");
     await_writes_in_cut(*this);

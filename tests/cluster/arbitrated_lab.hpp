@@ -19,6 +19,8 @@ class Story : public Script {
 public:
     explicit Story(Stage& stage);
 
+    /// A guest that came home may be on either host of its site.
+    void place(const std::string& guest, const std::string& node);
     /// The sites lose each other, and all guests write again.
     void cut();
     /// GUESTS, by default all, count for so long.

@@ -13,6 +13,8 @@ const Names on_red{"rosa", "rot"};
 const Names on_blue{"blau", "cyan"};
 
 void lose_compute_host(Story& story) {
+    story.place("rot", "rz1-a");
+    story.place("rosa", "rz1-b");
     story.must(story.lab().power("rz1-b", "off"), "pull the plug");
     story.await_in("rz1", {"rosa"});
 }

@@ -22,7 +22,7 @@ bool is_in_charge(const std::filesystem::path& configuration = corosync_file);
 
 /// The questions, each with its arguments.
 namespace question {
-inline constexpr std::string_view contained = "contained"; ///< HOST
+inline constexpr std::string_view contained = "contained"; ///< HOST: the revision is its node id
 inline constexpr std::string_view condemn = "condemn";     ///< HOST: it may lose its power
 /// HOST: refused when it is no member; given when the others go on without it, else not yet. The
 /// revision is for how many ms it has been one.

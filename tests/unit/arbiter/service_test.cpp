@@ -291,10 +291,14 @@ class Tools final : public process::CommandRunner {
 public:
     std::vector<std::string> barred;
     std::string constraints; ///< the VMs held back
-    bool unclean = false;    ///< b1 is online, and has to be fenced
+    std::string links = "nodeid: 2 reachable\n";
+    bool unclean = false; ///< b1 is online, and has to be fenced
 
     Result<process::Output> run(const process::Command& command, const Deadline&) override {
         const std::string line = fmt::format("{}", fmt::join(command.argv, " "));
+        if (line == "corosync-cfgtool -n") {
+            return said("Local node ID 1, transport knet\n" + links);
+        }
         if (line.starts_with("crm_mon ") && unclean) {
             return said(R"(<pacemaker-result><nodes><node name="b1" online="true" unclean="true"/>
                 </nodes><resources/></pacemaker-result>)");
@@ -346,6 +350,17 @@ TEST_F(Service, a_contained_host_has_no_copy_promoted_here) {
     const auto dead = steps.prove("dead", "b1");
     ASSERT_FALSE(dead);
     EXPECT_THAT(dead.error().message, HasSubstr("signs of life"));
+}
+
+TEST_F(Service, a_host_whose_link_is_back_does_not_hear_that_it_was_fenced) {
+    cut();
+    a1.turn();
+    Tools tools;
+    tools.links += "nodeid: 3 reachable\n";
+    fencing::Steps steps([&](const auto& words) { return a1.arbiter.answer(words); }, tools, clock,
+                         Deadline::after(clock, Milliseconds(8'000)));
+    EXPECT_TRUE(steps.prove("contained", "b2"));
+    EXPECT_FALSE(steps.prove("contained", "b1"));
 }
 
 TEST_F(Service, a_member_is_fenced_when_the_cluster_wants_it_and_not_for_a_cut_that_is_over) {
