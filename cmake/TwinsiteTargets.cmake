@@ -49,7 +49,7 @@ endif()
 set(TWINSITE_USUAL_HEADERS <algorithm> <array> <chrono> <filesystem> <functional> <map> <memory> <optional> <set>
                            <string> <vector> <fmt/format.h> <tl/expected.hpp>)
 # libstdc++ silences three false warnings in <bits/char_traits.h>, and GCC loses such pragmas in a precompiled header.
-# Packages are built without one, and with these warnings.
+# -DCMAKE_DISABLE_PRECOMPILE_HEADERS=ON shows them.
 if(CMAKE_CXX_COMPILER_ID STREQUAL GNU AND NOT CMAKE_DISABLE_PRECOMPILE_HEADERS)
   target_compile_options(twinsite_options INTERFACE -fpch-preprocess -Wno-stringop-overread -Wno-array-bounds
                                                     -Wno-stringop-overflow)
