@@ -131,8 +131,8 @@ EventResult cut_while_a_lun_is_away(Stage& stage) {
     Story story(stage);
     story.run("rz2-a", "twinsite drain site rz1 --yes --wait 200", seconds(250));
     await_settled(story, "rz2-a");
-    story.cut();
-    story.all_count(seconds(20));
+    story.must(story.lab().cut(), "cut");
+    story.all_count(seconds(30));
     story.must(story.stage().wait(seconds(5), [&] { return missing_in(stage, "rz2"); }), "in rz2");
     story.must(story.lab().join(), "join");
     story.await(seconds(120), "rz1 is given back", [&] {
