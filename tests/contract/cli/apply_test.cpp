@@ -34,7 +34,7 @@ TEST_F(Apply, leaves_other_peoples_resources_alone) {
                             "twinsite apply --yes\n"
                             "pcs -f cib.xml resource config dummy; pcs -f cib.xml property");
     EXPECT_THAT(run.out, HasSubstr("Resource: dummy"));
-    EXPECT_THAT(run.out, HasSubstr("cluster-delay: 70s"));
+    EXPECT_THAT(run.out, ::testing::ContainsRegex("cluster-delay(: |=)70s"));
 }
 
 TEST_F(Apply, keeps_its_own_vms_off_a_storage_node_and_leaves_other_peoples_there) {

@@ -39,8 +39,11 @@ protected:
     }
 
     std::vector<site::Movement> simulated(const std::string& words) {
-        const auto run = script_in_root("cd /files; crm_simulate -R --output-as=xml -x " + words,
-                                        scratch.path());
+        // In two steps: the XML of Pacemaker 3.0.0 ends after the first event that it is given.
+        const auto run =
+            script_in_root("cd /files; crm_simulate -O then.xml -x " + words +
+                               " >/dev/null && crm_simulate -R --output-as=xml -x then.xml",
+                           scratch.path());
         auto movements = cluster::parse_simulation(run.out);
         EXPECT_TRUE(movements) << run.out << run.err;
         return movements ? *std::move(movements) : std::vector<site::Movement>{};

@@ -71,17 +71,17 @@ TEST_F(Others, a_standby_set_by_hand_outlives_an_undrain) {
                "pcs -f cib.xml node standby rz1-b\n"
                "crm_simulate -x cib.xml -S -O quiet.xml > /dev/null; cp quiet.xml cib.xml\n"
                "twinsite drain site rz1 --yes; echo drained $?\n"
-               "for n in rz1-a rz1-b; do crm_standby -N $n -G; done\n"
+               "for n in rz1-a rz1-b; do crm_standby -N $n -G | tr -s ' '; done\n"
                "twinsite undrain site rz1 --yes; echo rc $?\n"
-               "for n in rz1-a rz1-b; do crm_standby -N $n -G; done");
+               "for n in rz1-a rz1-b; do crm_standby -N $n -G | tr -s ' '; done");
     EXPECT_THAT(run.out,
                 HasSubstr("rz1-b was put into standby by somebody else, and stays there\n"))
         << run.out << run.err;
-    EXPECT_THAT(run.out, HasSubstr("applied\ndrained 0\nscope=nodes  name=standby value=on\n"
-                                   "scope=nodes  name=standby value=on\n"));
+    EXPECT_THAT(run.out, HasSubstr("applied\ndrained 0\nscope=nodes name=standby value=on\n"
+                                   "scope=nodes name=standby value=on\n"));
     EXPECT_THAT(run.out, HasSubstr("to end it: crm_standby --node rz1-b --delete\n"));
-    EXPECT_THAT(run.out, HasSubstr("applied\nrc 1\nscope=status  name=standby value=off\n"
-                                   "scope=nodes  name=standby value=on\n"));
+    EXPECT_THAT(run.out, HasSubstr("applied\nrc 1\nscope=status name=standby value=off\n"
+                                   "scope=nodes name=standby value=on\n"));
 }
 
 TEST_F(Others, a_cluster_that_changes_to_keep_home_forgets_the_longer_fencing) {
@@ -91,8 +91,8 @@ TEST_F(Others, a_cluster_that_changes_to_keep_home_forgets_the_longer_fencing) {
                             "pcs -f cib.xml property");
     const auto cut = run.out.find("---");
     ASSERT_NE(cut, std::string::npos) << run.out << run.err;
-    EXPECT_THAT(run.out.substr(0, cut), HasSubstr("\n stonith-timeout: 87s"));
-    EXPECT_THAT(run.out.substr(cut), Not(HasSubstr("\n stonith-timeout: ")));
+    EXPECT_THAT(run.out.substr(0, cut), ::testing::ContainsRegex("\n +stonith-timeout(: |=)87s"));
+    EXPECT_THAT(run.out.substr(cut), Not(::testing::ContainsRegex("\n +stonith-timeout[:=]")));
     EXPECT_THAT(run.out.substr(cut), HasSubstr("stonith-timeout: 87s -> nothing"));
 }
 

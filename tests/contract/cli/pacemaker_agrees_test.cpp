@@ -121,11 +121,13 @@ public:
             script += "for l in red blue; do CIB_file=home.xml crm_attribute -N " + node +
                       " -n master-mirror_$l -l reboot -v -INFINITY || exit 1; done\n";
         }
-        script += "crm_simulate -x home.xml -R --output-as=xml -q ";
+        // In two steps: the XML of Pacemaker 3.0.0 ends after the first event that it is given.
+        script += "crm_simulate -x home.xml -O then.xml -q ";
         script += view.quorate ? "true" : "false";
         for (const std::string& node : view.gone) {
             script += " -f " + node;
         }
+        script += " >/dev/null && crm_simulate -x then.xml -R --output-as=xml";
         const auto run = script_in_root(script, scratch_.path());
         ASSERT_EQ(run.exit_code, 0) << run.out << run.err;
         auto movements = cluster::parse_simulation(run.out);

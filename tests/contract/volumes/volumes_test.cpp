@@ -29,6 +29,9 @@ protected:
         if (const auto why = root_is_missing()) {
             GTEST_SKIP() << *why;
         }
+        if (!std::filesystem::exists("/dev/loop-control")) {
+            GTEST_SKIP() << "there are no loop devices here: docker run --privileged";
+        }
     }
     /// What SCRIPT prints where everything runs.
     std::string run(const std::string& script) {
