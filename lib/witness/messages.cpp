@@ -106,9 +106,12 @@ Result<Answer> read_answer(const std::string& body, std::string_view prefix) {
 
 std::string read_refusal(std::string_view body) {
     const json answer = json::parse(body, nullptr, false);
-    const auto error = answer.is_object() ? answer.find("error") : answer.end();
-    const bool told = answer.is_object() && error != answer.end() && error->is_string();
-    return told ? error->get<std::string>().substr(0, longest_refusal) : "";
+    for (const char* name : {"error", "message"}) { // up to etcd 3.4; Debian's 3.5, and 3.6
+        if (answer.is_object() && answer.contains(name) && answer[name].is_string()) {
+            return answer[name].get<std::string>().substr(0, longest_refusal);
+        }
+    }
+    return "";
 }
 
 std::string grant_body(Milliseconds life) {
