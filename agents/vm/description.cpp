@@ -237,7 +237,8 @@ std::vector<Parameter> migration_parameters() {
         {.name = "migration_compression",
          .type = Type::select,
          .shortdesc = "Compression of a live migration",
-         .longdesc = "How the guest's memory is compressed on its way: none, mt (threads), xbzrle "
+         .longdesc = "How the guest's memory is compressed on its way: none, mt (threads; up to "
+                     "qemu 9.0), xbzrle "
                      "(only what changed), zlib or zstd (these two with several connections).",
          .default_value = "none",
          .reloadable = true,

@@ -20,8 +20,9 @@ libsnmp40 libnl-route-3-200 libqb100 libcurl4 libasan8 libubsan1
 busybox-static qemu-guest-agent openssl
 """.split()
 
-# The library of the programs that are built under the sanitizers: each suite has its own.
-FORMATTING = {"bookworm": "libfmt9", "trixie": "libfmt10"}
+# Per suite: the fmt of the programs that are built under the sanitizers, and the parts of libvirt that became packages.
+PARTS_OF_LIBVIRT = ["libvirt-daemon-lock", "libvirt-daemon-plugin-lockd", "libvirt-daemon-driver-interface"]
+BESIDES = {"bookworm": ["libfmt9"], "trixie": ["libfmt10", *PARTS_OF_LIBVIRT]}
 
 # What the nodes must not start or keep from the build.
 CUSTOMISE = [
@@ -54,9 +55,9 @@ def machine_suite():
 
 
 def packages(suite):
-    if suite in FORMATTING:
-        return [*PACKAGES, FORMATTING[suite]]
-    return [name for name in PACKAGES if name != "libsnmp40"]  # the next Debian's comes with snmp
+    if suite in BESIDES:
+        return PACKAGES + BESIDES[suite]
+    return [name for name in PACKAGES + PARTS_OF_LIBVIRT if name != "libsnmp40"]  # the next Debian's comes with snmp
 
 
 def key(suite=None):

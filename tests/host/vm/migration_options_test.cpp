@@ -36,7 +36,10 @@ TEST_F(VmMigrationOptions, downtime_bandwidth_connections_auto_converge_and_port
 TEST_F(VmMigrationOptions, compression) {
     parameters["migration_compression"] = "xbzrle";
     there();
-    parameters["migration_compression"] = "mt";
+    const bool has_mt =
+        !run({"qemu-system-x86_64", "--version"}).out.starts_with("QEMU emulator version 1");
+    parameters["migration_compression"] = has_mt ? "mt" : "zstd"; // gone with qemu 9.1
+    parameters["migration_connections"] = has_mt ? "1" : "2";
     back();
 }
 
