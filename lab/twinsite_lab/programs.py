@@ -53,9 +53,11 @@ def install_tree(build, suite):
 
 def copy_installed(suite):
     listed = run("dpkg-query", "--listfiles", *PACKAGES).stdout.splitlines()
-    files = [name for name in listed if Path(name).is_symlink() or Path(name).is_file()]
-    stage(suite).mkdir(parents=True)
-    run("cp", "--archive", "--parents", "--target-directory", stage(suite), *files)
+    for file in map(Path, listed):
+        if file.is_absolute() and file.is_file():  # no folder, and nothing that dpkg was told to leave out
+            target = stage(suite) / file.relative_to("/")
+            target.parent.mkdir(parents=True, exist_ok=True)
+            shutil.copy2(file, target, follow_symlinks=False)
 
 
 def offer(folder, suite):
