@@ -40,7 +40,7 @@ site::Arbiter arbiter_state() {
                             said.value("written_alone", std::map<std::string, std::string>{})};
     const Json hosts = said.value("hosts", Json::object());
     for (const auto& [host, its] : hosts.items()) {
-        if (!its.value("member", true) && its.value("present", false)) {
+        if (!its.value("member", true) && its.value("present", false) && its.value("lead", false)) {
             state.beyond.push_back(host);
         }
     }

@@ -238,8 +238,8 @@ std::vector<Parameter> migration_parameters() {
          .type = Type::select,
          .shortdesc = "Compression of a live migration",
          .longdesc = "How the guest's memory is compressed on its way: none, mt (threads; up to "
-                     "qemu 9.0), xbzrle "
-                     "(only what changed), zlib or zstd (these two with several connections).",
+                     "qemu 9.0), xbzrle (only what changed), zlib or zstd (these two with several "
+                     "connections).",
          .default_value = "none",
          .reloadable = true,
          .options = {"none", "mt", "xbzrle", "zlib", "zstd"}},
