@@ -1,5 +1,6 @@
 // twinsite-arbiter: this host's vote under the isolation policy "arbitrated".
 #include "arbiter/arbiter.hpp"
+#include "arbiter/last_vote.hpp"
 #include "arbiter/server.hpp"
 
 #include <twinsite/base/file.hpp>
@@ -103,21 +104,21 @@ private:
     }
 };
 
-Status serve(const Plan& plan, const std::string& file) {
+Status serve(const Plan& plan, const std::string& file, quorum::Device& device,
+             const LastVote& last_vote) {
     PlanFile plan_file(file);
     SystemClock clock;
     const std::string boot(trim(TRY(read_file("/proc/sys/kernel/random/boot_id"))));
     const auto witness = TRY(witness::open(plan.witness, clock));
-    const auto device = TRY(quorum::open_device());
     const Server server = TRY(Server::listen(socket_file));
     TRY(make_state_folder("/var/lib/twinsite"));
-    Arbiter arbiter(plan, boot, "/var/lib/twinsite/witness", {*device, *witness, clock});
+    Arbiter arbiter(plan, boot, "/var/lib/twinsite/witness", {device, *witness, clock});
     TRY(arbiter.look());
     tell_systemd("READY=1");
     bool attached = false;
     for (TimePoint next_turn = clock.now();;) {
         std::array<pollfd, 2> waits{
-            {{device->descriptor(), POLLIN, 0}, {server.descriptor(), POLLIN, 0}}};
+            {{device.descriptor(), POLLIN, 0}, {server.descriptor(), POLLIN, 0}}};
         const auto left = std::chrono::ceil<Milliseconds>(next_turn - clock.now()).count();
         ::poll(waits.data(), waits.size(), static_cast<int>(std::max<std::int64_t>(0, left)));
         TRY(arbiter.look());
@@ -134,15 +135,38 @@ Status serve(const Plan& plan, const std::string& file) {
         if (arbiter.is_condemned()) {
             end_host();
         }
-        if (!attached && (device->is_attached() || arbiter.is_settled())) {
-            TRY(device->attach());
+        if (!attached && (device.is_attached() || arbiter.is_settled())) {
+            TRY(device.attach());
             attached = true;
         }
         if (attached) {
             TRY(arbiter.vote());
+            last_vote.note();
         }
         tell_systemd("WATCHDOG=1");
     }
+}
+
+int failure(const Error& error, int code = EXIT_FAILURE) {
+    log::error("{}", error.message);
+    return code;
+}
+
+int run(const std::string& file) {
+    const SystemClock clock;
+    const auto device = quorum::open_device();
+    const LastVote last_vote(std::string(socket_file) + ".voted", clock);
+    if (device) {
+        last_vote.withdraw_if_stale(**device);
+    }
+    const auto plan = load_plan(file);
+    if (!plan && device) {
+        withdraw_vote(**device); // no other arbiter follows
+    }
+    if (!plan) {
+        return failure(plan.error(), 78); // EX_CONFIG: starting it again does not help
+    }
+    return failure(device ? serve(*plan, file, **device, last_vote).error() : device.error());
 }
 
 } // namespace
@@ -150,14 +174,7 @@ Status serve(const Plan& plan, const std::string& file) {
 int main(int argc, char** argv) {
     const log::Session session({.name = "twinsite-arbiter", .use_syslog = true});
     try {
-        const std::string file = argc > 1 ? argv[1] : "/etc/twinsite/topology.json";
-        const auto plan = load_plan(file);
-        if (!plan) {
-            log::error("{}", plan.error().message);
-            return 78; // EX_CONFIG: starting it again does not help
-        }
-        const auto served = serve(*plan, file);
-        log::error("{}", served.error().message);
+        return run(argc > 1 ? argv[1] : "/etc/twinsite/topology.json");
     } catch (const std::exception& bug) {
         log::error("a bug: {}", bug.what());
     }

@@ -155,6 +155,18 @@ EventResult arbiter_hangs_while_links_flap(Stage& stage) {
     return story.end(rz2, on_blue);
 }
 
+/// The same where no arbiter can follow: the vote has to go at once.
+EventResult arbiter_cannot_start(Stage& stage) {
+    Story story(stage);
+    const std::string topology = "/etc/twinsite/topology.json";
+    story.run("rz2-a", fmt::format("mount --bind /dev/null {} && pkill -KILL -x twinsite-arbite "
+                                   "&& timeout 4 sh -c 'until corosync-quorumtool -s | grep "
+                                   "\"NV.*local\"; do sleep 0.2; done'",
+                                   topology));
+    story.run("rz2-a", "umount " + topology);
+    return story.end();
+}
+
 /// The host is a member, and shows every sign of life.
 EventResult stop_fails(Stage& stage) {
     Story story(stage);
@@ -193,6 +205,8 @@ INSTANTIATE_TEST_SUITE_P(
               storage_host_dies_in_a_cut},
         Event{"site_reboots", "a whole site boots anew in a cut", site_reboots_in_a_cut},
         Event{"lun_away", "a cut while a LUN is in the other site", cut_while_a_lun_is_away},
+        Event{"arbiter_cannot_start", "an arbiter ends, and no other can start",
+              arbiter_cannot_start},
         Event{"arbiter_hangs", "an arbiter hangs while the link flaps",
               arbiter_hangs_while_links_flap}),
     id_of);
