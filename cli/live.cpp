@@ -23,28 +23,39 @@ Result<Live> look_at_cluster() {
     return Live{std::move(configuration), std::move(cib), std::move(state)};
 }
 
-site::Arbiter arbiter_state() {
-    SystemClock clock;
-    const auto reply = arbiter::ask({std::string(arbiter::question::state)}, clock,
-                                    Deadline::after(clock, Milliseconds(3'000)));
-    const Json said = reply ? Json::parse(reply->reason, nullptr, false) : Json();
-    if (!said.is_object()) {
-        return {.reason = reply
-                              ? "twinsite-arbiter's answer cannot be read: is it another version's?"
-                              : reply.error().message};
-    }
-    site::Arbiter state{.witness = said.value("witness", false),
-                        .votes = said.value("vote", false),
-                        .reason = said.value("reason", ""),
-                        .written_alone =
-                            said.value("written_alone", std::map<std::string, std::string>{})};
-    const Json hosts = said.value("hosts", Json::object());
-    for (const auto& [host, its] : hosts.items()) {
-        if (!its.value("member", true) && its.value("present", false) && its.value("lead", false)) {
+namespace {
+
+/// Throws where a value has another type.
+site::Arbiter arbiter_in(const Json& said) {
+    site::Arbiter state{.witness = said.at("witness"),
+                        .votes = said.at("vote"),
+                        .reason = said.at("reason"),
+                        .written_alone = said.at("written_alone")};
+    for (const auto& [host, its] : said.at("hosts").items()) {
+        const site::Arbiter::Host known{its.at("present"), its.at("lead"), its.at("dead")};
+        state.hosts[host] = known;
+        if (its.at("member") == false && known.lease && known.lead) {
             state.beyond.push_back(host);
         }
     }
     return state;
+}
+
+} // namespace
+
+site::Arbiter arbiter_state() {
+    SystemClock clock;
+    const auto reply = arbiter::ask({std::string(arbiter::question::state)}, clock,
+                                    Deadline::after(clock, Milliseconds(3'000)));
+    if (!reply) {
+        return {.answers = false, .reason = reply.error().message};
+    }
+    try {
+        return arbiter_in(Json::parse(reply->reason));
+    } catch (const Json::exception&) {
+        return {.answers = false,
+                .reason = "its answer cannot be read; after an upgrade, restart twinsite-arbiter"};
+    }
 }
 
 } // namespace twinsite::cli

@@ -15,6 +15,7 @@
 #include <twinsite/site/interruption.hpp>
 #include <twinsite/site/maintenance.hpp>
 #include <twinsite/site/merge.hpp>
+#include <twinsite/site/site_map.hpp>
 
 #include <fmt/format.h>
 
@@ -180,20 +181,15 @@ Status still_harmless(cluster::Configuration& live, const Prediction& prediction
 }
 
 /// Under "arbitrated" both sides of a cut have the quorum, and a CIB of their own.
-Status refuse_in_a_cut(const cluster::Configuration& live) {
+Status refuse_in_a_cut(const cluster::Configuration& live, const site::Xml& cib) {
     std::error_code none;
     if (!live.acts() || !std::filesystem::exists(arbiter::socket_file, none)) {
         return {};
     }
-    const auto beyond = arbiter_state().beyond;
-    if (beyond.empty()) {
-        return {};
-    }
-    return fail(ErrorKind::conflict,
-                fmt::format("{} cannot be reached and may change the cluster too, and only one "
-                            "side's changes are kept when the sites meet again; nothing was "
-                            "changed. Repair the link first.",
-                            join(beyond, ", ")));
+    const site::Arbiter arbiter = arbiter_state();
+    const auto why = site::change_may_be_lost(arbiter, arbiter.answers ? site::ClusterState{}
+                                                                       : TRY(state_in(cib)));
+    return why ? Status(fail(ErrorKind::conflict, *why)) : Status{};
 }
 
 } // namespace
@@ -216,7 +212,7 @@ Status make_change(const Options& options, cluster::Configuration& live,
         }
     };
     const auto waited = TRY(wait_for_migrations(live, tell));
-    TRY(refuse_in_a_cut(live));
+    TRY(refuse_in_a_cut(live, prediction.before));
     if (waited && !consent.allow_restarts) {
         TRY(still_harmless(live, prediction, *waited));
     }

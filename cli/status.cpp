@@ -116,6 +116,20 @@ Result<Picture> take_picture(const Options& options, const StatusOptions& how,
     return picture;
 }
 
+Json arbiter_json(const site::Arbiter& arbiter) {
+    Json hosts = Json::object();
+    for (const auto& [name, host] : arbiter.hosts) {
+        hosts[name] = {{"lease", host.lease}, {"lead", host.lead}, {"dead", host.dead}};
+    }
+    return {{"answers", arbiter.answers},
+            {"witness", arbiter.witness},
+            {"votes", arbiter.votes},
+            {"reason", arbiter.reason},
+            {"written_alone", arbiter.written_alone},
+            {"beyond_cut", arbiter.beyond},
+            {"hosts", std::move(hosts)}};
+}
+
 Json quorum_json(const site::Quorum& quorum) {
     Json links = Json::array();
     for (const site::Link& link : quorum.links) {
@@ -181,11 +195,7 @@ Exit show(const Options& options, const StatusOptions& how, const site::Topology
             json["not_compared"] = picture->left_out;
         }
         if (map.arbiter) {
-            json["arbiter"] = {{"witness", map.arbiter->witness},
-                               {"votes", map.arbiter->votes},
-                               {"reason", map.arbiter->reason},
-                               {"written_alone", map.arbiter->written_alone},
-                               {"beyond_cut", map.arbiter->beyond}};
+            json["arbiter"] = arbiter_json(*map.arbiter);
         }
         print_json(json, options.one_line);
     } else if (how.format == "html" || how.format == "prometheus") {

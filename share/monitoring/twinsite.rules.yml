@@ -72,7 +72,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "The witness gives {{ $labels.node }} no vote"
-          description: 'When the sites lose each other now, both may stop: corosync-qdevice-tool -s on the node.'
+          description: 'When the sites lose each other now, both may stop: twinsite status on the node.'
       - alert: TwinsiteThinPoolFillsUp
         expr: |
           max by (lun, node) (ha_cluster_twinsite_lun_pool_used_percent) > 90

@@ -35,6 +35,14 @@ struct CorosyncOptions {
 
 /// What this host's arbiter says (isolation policy "arbitrated").
 struct Arbiter {
+    /// What the witness has last said of a host.
+    struct Host {
+        bool lease = false; ///< it is heard there
+        bool lead = false;  ///< among those that go on for its site
+        bool dead = false;  ///< proven, and not started since
+    };
+
+    bool answers = true;  ///< without it, only REASON is known
     bool witness = false; ///< answers it
     bool votes = false;   ///< for this part of the cluster
     std::string reason{};
@@ -43,6 +51,7 @@ struct Arbiter {
     std::map<std::string, std::string> written_alone{};
     /// Hosts beyond a cut that go on by themselves.
     std::vector<std::string> beyond{};
+    std::map<std::string, Host> hosts{};
 };
 
 struct Quorum {

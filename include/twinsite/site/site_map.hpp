@@ -85,6 +85,10 @@ SiteMap map_sites(const Topology& topology, const ClusterState& state);
 /// what goes on there is no finding. Nothing happens while the sites see each other.
 void see_beyond_cut(SiteMap& map, std::vector<Finding>& findings);
 
+/// Why the configuration must not be changed now: Pacemaker keeps that of one side of a cut only.
+/// STATE counts where ARBITER does not answer.
+std::optional<std::string> change_may_be_lost(const Arbiter& arbiter, const ClusterState& state);
+
 /// What lacks before another node may leave: a node, a good copy of a LUN, a VM. "" for nothing.
 std::string missing_in(const SiteMap& map);
 

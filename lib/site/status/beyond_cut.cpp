@@ -59,4 +59,22 @@ void see_beyond_cut(SiteMap& map, std::vector<Finding>& findings) {
     sort_findings(findings);
 }
 
+std::optional<std::string> change_may_be_lost(const Arbiter& arbiter, const ClusterState& state) {
+    std::vector<std::string> apart = arbiter.beyond;
+    for (const NodeState& node : state.nodes) {
+        if (!arbiter.answers && !node.online) {
+            apart.push_back(node.name);
+        }
+    }
+    if (apart.empty()) {
+        return {};
+    }
+    return fmt::format("{} cannot be reached and may change the cluster too, and only one side's "
+                       "changes are kept when the sites meet again; nothing was changed. {}",
+                       fmt::join(apart, ", "),
+                       arbiter.answers ? "Repair the link first."
+                                       : "twinsite-arbiter would know, but does not answer on "
+                                         "this host: start it, or use another host.");
+}
+
 } // namespace twinsite::site

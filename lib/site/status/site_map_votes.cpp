@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <set>
 
 namespace twinsite::site {
 
@@ -21,6 +22,63 @@ Peer& peer_with(std::vector<Peer>& peers, const SiteMap& map, std::uint32_t id) 
     const auto known = std::find_if(peers.begin(), peers.end(),
                                     [&](const Peer& peer) { return peer.name == name; });
     return known == peers.end() ? peers.emplace_back(Peer{.name = name}) : *known;
+}
+
+/// Of SITE, or of all sites.
+std::vector<std::string> hosts_where(const SiteMap& map, std::string_view site,
+                                     bool (*holds)(const Arbiter::Host&)) {
+    std::vector<std::string> names;
+    for (const NodeEntry& entry : map.nodes) {
+        const auto host = map.arbiter->hosts.find(entry.node->name);
+        if ((site.empty() || entry.node->site == site) && host != map.arbiter->hosts.end() &&
+            holds(host->second)) {
+            names.push_back(host->first);
+        }
+    }
+    return names;
+}
+
+std::set<std::string> sites_of(const SiteMap& map) {
+    std::set<std::string> sites;
+    for (const NodeEntry& entry : map.nodes) {
+        sites.insert(entry.node->site);
+    }
+    return sites;
+}
+
+std::string leases_sentence(const SiteMap& map) {
+    const auto part = [&](std::string_view label, bool (*holds)(const Arbiter::Host&)) {
+        const auto names = hosts_where(map, "", holds);
+        return names.empty() ? "" : fmt::format("{}: {}", label, join(names, ", "));
+    };
+    return part("leases", [](const auto& host) { return host.lease; }) +
+           part("; NONE", [](const auto& host) { return !host.lease && !host.dead; }) +
+           part("; proven dead", [](const auto& host) { return host.dead; });
+}
+
+std::string leads_sentence(const SiteMap& map) {
+    std::vector<std::string> leads;
+    for (const std::string& site : sites_of(map)) {
+        const auto names = hosts_where(map, site, [](const auto& host) { return host.lead; });
+        leads.push_back(fmt::format("{} by {}", site, join(names, ", ")));
+    }
+    return "leads: " + join(leads, "; ");
+}
+
+/// One vote is enough for a site.
+std::string cut_sentence(const SiteMap& map) {
+    const std::string should = "should the sites lose each other now, ";
+    if (!map.arbiter->witness) {
+        return should + "a site in which no host reaches the witness ENDS ITSELF";
+    }
+    for (const std::string& site : sites_of(map)) {
+        if (hosts_where(map, site, [](const auto& host) {
+                return host.lease && host.lead;
+            }).empty()) {
+            return should + site + " DOES NOT GO ON: none of its hosts has a vote";
+        }
+    }
+    return should + "both go on";
 }
 
 } // namespace
@@ -63,8 +121,15 @@ std::vector<std::string> arbiter_sentences(const SiteMap& map) {
         return all;
     }
     const Arbiter& arbiter = *map.arbiter;
+    if (!arbiter.answers) {
+        return {"this host's arbiter DOES NOT ANSWER: " + arbiter.reason};
+    }
     all.push_back(fmt::format("the witness {}: {}", arbiter.witness ? "answers" : "DOES NOT ANSWER",
                               arbiter.reason));
+    if (arbiter.witness) { // else they are of some time ago
+        all.push_back(leases_sentence(map));
+        all.push_back(leads_sentence(map));
+    }
     if (!arbiter.beyond.empty()) {
         all.push_back(
             fmt::format("beyond a cut, going on by themselves: {}", join(arbiter.beyond, ", ")));
@@ -74,8 +139,8 @@ std::vector<std::string> arbiter_sentences(const SiteMap& map) {
                                   "before both copies are the same again",
                                   lun, site, site));
     }
-    if (arbiter.witness && arbiter.votes && arbiter.beyond.empty()) {
-        all.push_back("should the sites lose each other now, both go on");
+    if (arbiter.beyond.empty()) {
+        all.push_back(cut_sentence(map));
     }
     return all;
 }

@@ -117,5 +117,43 @@ TEST(ArbitratedStatus, what_goes_on_beyond_a_cut_is_no_finding) {
     EXPECT_THAT(to_text(map), HasSubstr("goes on beyond the cut"));
 }
 
+TEST(ArbitratedStatus, says_who_has_a_lease_and_what_a_cut_would_do) {
+    const Arbiter::Host well{.lease = true, .lead = true};
+    const Arbiter::Host unheard{.lead = true};
+    const auto with = [&](Arbiter::Host a, Arbiter::Host b, bool witness = true) {
+        return Arbiter{.witness = witness,
+                       .hosts = {{"rz1-a", well}, {"rz1-b", well}, {"rz2-a", a}, {"rz2-b", b}}};
+    };
+    const std::vector<std::pair<Arbiter, std::string>> rows{
+        {with(well, well), "leases: rz1-a, rz1-b, rz2-a, rz2-b"},
+        {with(well, unheard), "rz2-a; NONE: rz2-b"},
+        {with(well, unheard), "each other now, both go on"},
+        {with(well, {.dead = true}), "rz2-a; proven dead: rz2-b"},
+        {with({.dead = true}, well), "leads: rz1 by rz1-a, rz1-b; rz2 by rz2-b"},
+        {with(unheard, unheard), "each other now, rz2 DOES NOT GO ON"},
+        {with(well, well, false), "no host reaches the witness ENDS ITSELF"},
+        {{.answers = false, .reason = "refused"}, "arbiter DOES NOT ANSWER: refused"}};
+    const Topology topology = arbitrated();
+    for (const auto& [arbiter, words] : rows) {
+        SiteMap map = map_sites(topology, {});
+        map.quorum = Quorum{.quorate = true};
+        map.arbiter = arbiter;
+        EXPECT_THAT(to_text(map), HasSubstr(words));
+        EXPECT_THAT(to_html(map, {}), HasSubstr(words));
+    }
+}
+
+TEST(ArbitratedChange, is_refused_in_a_cut_and_where_nobody_knows_that_there_is_none) {
+    ClusterState whole;
+    whole.nodes.resize(1);
+    whole.nodes.front().name = "rz2-a";
+    const ClusterState without_one = whole;
+    whole.nodes.front().online = true;
+    EXPECT_TRUE(change_may_be_lost({.beyond = {"rz2-a"}}, without_one));
+    EXPECT_FALSE(change_may_be_lost({}, without_one)) << "it is off";
+    EXPECT_TRUE(change_may_be_lost({.answers = false}, without_one));
+    EXPECT_FALSE(change_may_be_lost({.answers = false}, whole));
+}
+
 } // namespace
 } // namespace twinsite::site
