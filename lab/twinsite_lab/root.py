@@ -32,11 +32,14 @@ CUSTOMISE = [
     # only by the older system call, which newer versions of mount(8) have to be told.
     r"""printf '#!/bin/sh\nexport LIBMOUNT_FORCE_MOUNT2=always\nmount -t hostfs -o "$lab_source" none /mnt && exec /bin/sh /mnt/init\n' > "$1"/sbin/lab-init"""
     '; chmod 755 "$1"/sbin/lab-init',
-    # A kernel for guests that run a real Linux (tests/host/vm/linux-guest), not installed as the root's own.
+    # A kernel for guests that run a real Linux (tests/host/vm/linux-guest), not installed as the root's own. After
+    # Debian 13 the image and its modules are packages of their own.
     r"""set -e; cd "$(mktemp -d)"; export APT_CONFIG="$MMDEBSTRAP_APT_CONFIG"
-    kernel=$(apt-cache depends linux-image-cloud-amd64 | sed -n 's/^ *Depends: //p' | head -n 1)
-    apt-get -qq download "$kernel"; dpkg-deb -x "$kernel"_*.deb .
-    to="$1/usr/share/twinsite-guest"; mkdir -p "$to/modules"; cp boot/vmlinuz-* "$to/vmlinuz"
+    kernel=$(apt-cache depends linux-image-cloud-amd64 | sed -n 's/^ *Depends: linux-image/linux-image/p' | head -n 1)
+    apt-get -qq download "$kernel" $(apt-cache depends "$kernel" | grep -E -o 'linux-(binary|modules)-.*')
+    for package in *.deb; do dpkg-deb -x "$package" .; done
+    to="$1/usr/share/twinsite-guest"; mkdir -p "$to/modules"
+    cp "$(find . -type f -name 'vmlinuz*' | head -n 1)" "$to/vmlinuz"
     cd "$(find . -type d -path '*/kernel/drivers')"
     find . -type f '(' -path './virtio/*' -o -path './misc/pvpanic/*' -o -name 'virtio_console.*' -o -name 'button.*' \
         -o -name 'evdev.*' ')' -exec cp -t "$to/modules" {} + # what is missing is built in
