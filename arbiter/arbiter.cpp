@@ -14,8 +14,6 @@ namespace twinsite::arbiter {
 namespace {
 
 constexpr Milliseconds one_turn{1'500};
-/// A membership that has stood for so long has been joined, whatever Corosync has told.
-constexpr Milliseconds joined_at_the_latest{15'000};
 constexpr Milliseconds moment{2'000};
 /// A witness that has become full or read-only is found before it is needed.
 constexpr Milliseconds written_at_least_every{600'000};
@@ -232,7 +230,7 @@ bool Arbiter::commit(const Transaction& transaction) {
 }
 
 bool Arbiter::is_settled() const {
-    return standing().ring_age >= (adapters_.device.joined() ? moment : joined_at_the_latest);
+    return standing().ring_age >= moment && adapters_.device.joined();
 }
 
 bool Arbiter::is_deciding() const {

@@ -114,7 +114,6 @@ Status serve(const Plan& plan, const std::string& file, quorum::Device& device,
     TRY(make_state_folder("/var/lib/twinsite"));
     Arbiter arbiter(plan, boot, "/var/lib/twinsite/witness", {device, *witness, clock});
     TRY(arbiter.look());
-    tell_systemd("READY=1");
     bool attached = false;
     for (TimePoint next_turn = clock.now();;) {
         std::array<pollfd, 2> waits{
@@ -143,7 +142,8 @@ Status serve(const Plan& plan, const std::string& file, quorum::Device& device,
             TRY(arbiter.vote());
             last_vote.note();
         }
-        tell_systemd("WATCHDOG=1");
+        // Pacemaker waits for READY: without its device a host has no quorum in a cut.
+        tell_systemd(attached ? "READY=1\nWATCHDOG=1" : "EXTEND_TIMEOUT_USEC=8000000");
     }
 }
 

@@ -52,7 +52,7 @@ Contest contest(const Hosts& hosts, const Standing& here, const WitnessState& se
         return {Right::to_take, fmt::format("{} takes the lead of {}", listed(ours), site)};
     }
     if (!here.was_quorate && here.ring_age < waits.start) {
-        return {Right::to_wait, fmt::format("{} may be starting, too", listed(contenders))};
+        return {Right::to_wait, "other hosts may be starting, too"};
     }
     const bool others_first =
         std::any_of(contenders.begin(), contenders.end(), [&](const auto& host) {

@@ -4,6 +4,7 @@
 #include <corosync/votequorum.h>
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <optional>
 
 namespace twinsite::quorum {
@@ -79,7 +80,17 @@ public:
     [[nodiscard]] int descriptor() const override { return descriptor_; }
     [[nodiscard]] const Membership& membership() const override { return membership_; }
     [[nodiscard]] bool quorate() const override { return quorate_; }
-    [[nodiscard]] bool joined() const override { return joined_; }
+
+    /// Each member tells of itself in the same step of joining, this one too.
+    [[nodiscard]] bool joined() const override {
+        const auto has_told = [this](std::uint32_t id) {
+            votequorum_info info{};
+            return library_.getinfo(handle_, id, &info) == CS_OK &&
+                   info.node_state == VOTEQUORUM_NODESTATE_MEMBER;
+        };
+        const auto& nodes = membership_.nodes;
+        return !nodes.empty() && std::all_of(nodes.begin(), nodes.end(), has_told);
+    }
 
     [[nodiscard]] bool is_attached() const override {
         votequorum_info info{};
@@ -88,7 +99,6 @@ public:
     }
 
     Status look() override {
-        told_members_ = false;
         const cs_error_t code = library_.dispatch(handle_, CS_DISPATCH_ALL);
         return code == CS_OK || code == CS_ERR_TRY_AGAIN ? Status{} : refused("has gone", code);
     }
@@ -121,8 +131,6 @@ private:
                              votequorum_ring_id_t ring, std::uint32_t count, std::uint32_t* ids) {
         if (VotequorumDevice* device = owner(handle)) {
             device->ring_ = ring;
-            device->told_members_ = true;
-            device->joined_ = false;
             device->membership_ = {fmt::format("{}.{}", ring.nodeid, ring.seq), {ids, ids + count}};
         }
     }
@@ -132,8 +140,6 @@ private:
                             votequorum_node_t* /*nodes*/) {
         if (VotequorumDevice* device = owner(handle)) {
             device->quorate_ = quorate != 0;
-            // At its start a client is told of both at once, whatever is under way.
-            device->joined_ = device->joined_ || !device->told_members_;
         }
     }
 
@@ -144,8 +150,6 @@ private:
     votequorum_ring_id_t ring_{};
     Membership membership_{};
     bool quorate_ = false;
-    bool joined_ = false;
-    bool told_members_ = false; ///< in this look
 };
 
 } // namespace

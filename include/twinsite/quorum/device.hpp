@@ -32,8 +32,7 @@ public:
     virtual Status look() = 0;
     [[nodiscard]] virtual const Membership& membership() const = 0;
     [[nodiscard]] virtual bool quorate() const = 0;
-    /// All members have finished joining the present membership, and this node was told so. False
-    /// also where it asked only later.
+    /// The members of the present membership know of each other.
     [[nodiscard]] virtual bool joined() const = 0;
     /// Corosync has it already, from an earlier process: then attach() tells the others nothing.
     [[nodiscard]] virtual bool is_attached() const = 0;

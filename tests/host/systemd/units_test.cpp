@@ -4,6 +4,7 @@
 #include <twinsite/base/text.hpp>
 
 #include <fmt/format.h>
+#include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
 #include <filesystem>
@@ -97,6 +98,45 @@ TEST_F(Majority, the_witness_is_reached_and_pacemaker_can_be_stopped) {
     await("journalctl -u sbd | grep 'Servant pcmk is healthy'");
     // Twice the watchdog's time: a reset would be the end of this program.
     type("systemctl stop pacemaker; sleep 20; systemctl is-active sbd");
+}
+
+using Arbitrated = Units;
+
+/// The same, with an etcd that asks for certificates.
+TEST_F(Arbitrated, the_arbiter_votes_before_pacemaker_starts_and_is_replaced_when_it_hangs) {
+    type(R"(systemctl stop corosync pacemaker
+            rm /var/lib/pacemaker/cib/*
+            for each in 1.11 2.11 1.9; do ip address add 10.77.$each/32 dev lo; done
+            cd /etc/twinsite
+            for each in host stranger; do
+                openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=$each \
+                    -addext subjectAltName=IP:10.77.1.9 -keyout $each.key -out $each.pem
+            done
+            cp host.pem ca.pem
+            systemd-run /lab/share/etcd --data-dir /tmp/etcd --client-cert-auth \
+                --cert-file $PWD/ca.pem --key-file $PWD/host.key --trusted-ca-file $PWD/ca.pem \
+                --listen-client-urls https://10.77.1.9:2379 \
+                --advertise-client-urls https://10.77.1.9:2379
+            jq '.policy.isolation = "arbitrated" | .nodes[].watchdog = "/dev/watchdog1"
+                | .witness = {etcd: ["https://10.77.1.9:2379"], ca_file: "\(env.PWD)/ca.pem",
+                    certificate_file: "\(env.PWD)/host.pem", key_file: "\(env.PWD)/host.key"}' \
+                /lab/share/lab-topology.json >topology.json
+            twinsite render --format corosync >/etc/corosync/corosync.conf
+            corosync-keygen
+            systemctl enable twinsite-arbiter
+            systemctl start pacemaker
+            corosync-quorumtool -s | grep 'MW.*local' | grep -v NMW)");
+    EXPECT_GE(time_of("pacemaker", "InactiveExit"), time_of("twinsite-arbiter", "ActiveEnter"));
+    await("twinsite status | grep '^leases: rz1-a'");
+
+    type("systemctl kill -s STOP twinsite-arbiter; twinsite status | grep 'arbiter DOES NOT'");
+    await("journalctl -u twinsite-arbiter | grep 'Watchdog timeout'");
+    await("twinsite status | grep 'the witness answers'");
+
+    type(R"(cd /etc/twinsite; sed -i 's,/host\.,/stranger.,' topology.json
+            systemctl restart twinsite-arbiter)");
+    EXPECT_THAT(type("twinsite status | grep 'the witness DOES NOT ANSWER'"),
+                ::testing::HasSubstr("certificate"));
 }
 
 } // namespace
