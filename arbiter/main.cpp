@@ -121,6 +121,10 @@ Status serve(const Plan& plan, const std::string& file, quorum::Device& device,
         const auto left = std::chrono::ceil<Milliseconds>(next_turn - clock.now()).count();
         ::poll(waits.data(), waits.size(), static_cast<int>(std::max<std::int64_t>(0, left)));
         TRY(arbiter.look());
+        if (!attached && (device.is_attached() || arbiter.is_settled())) {
+            TRY(device.attach());
+            attached = true;
+        }
         if (arbiter.is_deciding()) {
             next_turn = std::min(next_turn, clock.now() + soon);
         }
@@ -133,10 +137,6 @@ Status serve(const Plan& plan, const std::string& file, quorum::Device& device,
             [&](const std::vector<std::string>& words) { return text_of(arbiter.answer(words)); });
         if (arbiter.is_condemned()) {
             end_host();
-        }
-        if (!attached && (device.is_attached() || arbiter.is_settled())) {
-            TRY(device.attach());
-            attached = true;
         }
         if (attached) {
             TRY(arbiter.vote());

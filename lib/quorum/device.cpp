@@ -99,14 +99,18 @@ public:
     }
 
     Status look() override {
+        // Unasked, Corosync tells of a membership only in the midst of joining it.
+        if (!attached_) {
+            library_.trackstart(handle_, 0, CS_TRACK_CURRENT);
+        }
         const cs_error_t code = library_.dispatch(handle_, CS_DISPATCH_ALL);
         return code == CS_OK || code == CS_ERR_TRY_AGAIN ? Status{} : refused("has gone", code);
     }
 
     Status attach() override {
         const cs_error_t code = library_.attach(handle_, device_name);
-        return code == CS_OK || code == CS_ERR_EXIST ? Status{}
-                                                     : refused("takes no quorum device", code);
+        attached_ = code == CS_OK || code == CS_ERR_EXIST;
+        return attached_ ? Status{} : refused("takes no quorum device", code);
     }
 
     Status vote(bool yes) override {
@@ -150,6 +154,7 @@ private:
     votequorum_ring_id_t ring_{};
     Membership membership_{};
     bool quorate_ = false;
+    bool attached_ = false;
 };
 
 } // namespace

@@ -37,7 +37,7 @@ public:
     /// Corosync has it already, from an earlier process: then attach() tells the others nothing.
     [[nodiscard]] virtual bool is_attached() const = 0;
     /// While hosts are joining each other a new device ends Corosync on some of them (3.1.7,
-    /// votequorum.c, assert(sender_node != NULL)): wait for joined().
+    /// votequorum.c, assert(sender_node != NULL)): wait for joined(), right after a look().
     virtual Status attach() = 0;
     /// For the present membership. One vote makes every member of it quorate (master_wins). Has to
     /// be repeated within quorum.device.timeout.
