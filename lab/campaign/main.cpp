@@ -117,9 +117,9 @@ private:
     void keep_logs(Stage& stage, PlayedRound& round) const {
         round.logs = fmt::format("{}/seed-{}-round-{}", options_.logs, options_.seed, round.number);
         stage.lab().keep_logs(round.logs, stage.plan().node_names);
-        static_cast<void>(
-            replace_file(round.logs + "/faults", to_text(round.result.faults) + "\n"));
-        fmt::print("     logs are kept in {}\n", round.logs);
+        const auto kept = replace_file(round.logs + "/faults", to_text(round.result.faults) + "\n");
+        fmt::print("     {}\n", kept ? "logs are kept in " + round.logs
+                                     : "no logs could be kept: " + kept.error().message);
     }
 
     std::vector<Fault> fewest_of(const RoundResult& failed) {
