@@ -1,6 +1,8 @@
 // What a live migration can be told, tried on two real libvirt hosts.
 #include "tests/host/vm/migration_fixture.hpp"
 
+#include <regex>
+
 namespace twinsite::testing {
 namespace {
 
@@ -36,8 +38,8 @@ TEST_F(VmMigrationOptions, downtime_bandwidth_connections_auto_converge_and_port
 TEST_F(VmMigrationOptions, compression) {
     parameters["migration_compression"] = "xbzrle";
     there();
-    const bool has_mt =
-        !run({"qemu-system-x86_64", "--version"}).out.starts_with("QEMU emulator version 1");
+    const std::string qemu = run({"qemu-system-x86_64", "--version"}).out;
+    const bool has_mt = std::regex_search(qemu, std::regex(R"(version ([78]\.|9\.0))"));
     parameters["migration_compression"] = has_mt ? "mt" : "zstd"; // gone with qemu 9.1
     parameters["migration_connections"] = has_mt ? "1" : "2";
     back();
