@@ -172,7 +172,10 @@ int run(const std::string& file) {
 } // namespace
 
 int main(int argc, char** argv) {
-    const log::Session session({.name = "twinsite-arbiter", .use_syslog = true});
+    // systemd.exec(5): there both would end in the journal.
+    const bool journal = std::getenv("JOURNAL_STREAM") != nullptr; // NOLINT(concurrency-mt-unsafe)
+    const log::Session session(
+        {.name = "twinsite-arbiter", .use_stderr = !journal, .use_syslog = true});
     try {
         return run(argc > 1 ? argv[1] : "/etc/twinsite/topology.json");
     } catch (const std::exception& bug) {

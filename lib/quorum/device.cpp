@@ -108,8 +108,11 @@ public:
     }
 
     Status attach() override {
-        const cs_error_t code = library_.attach(handle_, device_name);
-        attached_ = code == CS_OK || code == CS_ERR_EXIST;
+        cs_error_t code = library_.attach(handle_, device_name);
+        if (code == CS_OK || code == CS_ERR_EXIST) { // a neighbour's vote counts before the own
+            code = library_.master_wins(handle_, device_name, 1);
+        }
+        attached_ = code == CS_OK;
         return attached_ ? Status{} : refused("takes no quorum device", code);
     }
 

@@ -128,6 +128,7 @@ TEST_F(Arbitrated, the_arbiter_votes_before_pacemaker_starts_and_is_replaced_whe
             corosync-quorumtool -s | grep 'MW.*local' | grep -v NMW)");
     EXPECT_GE(time_of("pacemaker", "InactiveExit"), time_of("twinsite-arbiter", "ActiveEnter"));
     await("twinsite status | grep '^leases: rz1-a'");
+    EXPECT_EQ(type("journalctl -u twinsite-arbiter | grep -c 'members: rz1-a'"), "1\n");
 
     type("systemctl kill -s STOP twinsite-arbiter; twinsite status | grep 'arbiter DOES NOT'");
     await("journalctl -u twinsite-arbiter | grep 'Watchdog timeout'");
