@@ -1,5 +1,5 @@
 # The quorum device of the policy "arbitrated".
-twinsite_library(arbiter_service SOURCES answers.cpp arbiter.cpp last_vote.cpp plan.cpp server.cpp
+twinsite_library(arbiter_service SOURCES answers.cpp arbiter.cpp last_vote.cpp plan.cpp server.cpp trust.cpp
                  LINK twinsite_arbiter twinsite_witness twinsite_quorum twinsite_site twinsite_log
                  PRIVATE nlohmann_json::nlohmann_json)
 twinsite_program(twinsite_arbiter_program OUTPUT twinsite-arbiter DESTINATION ${CMAKE_INSTALL_LIBEXECDIR}/twinsite

@@ -123,7 +123,8 @@ Reply Arbiter::about_lun(std::string_view question, const Parted& parted) {
         return done(may_go_on(standing(), decision_, parted, plan_.notice),
                     go_solo(seen_, parted.lun, asker()));
     }
-    if (forgotten_ && !seen_.solos.contains(parted.lun)) {
+    if (!trust_.covers(parted.lun) && !seen_.solos.contains(parted.lun) &&
+        question != question::seize) {
         return {Proof::refused, 0,
                 "the witness is new, and does not know whether the other site wrote it alone"};
     }
@@ -176,6 +177,12 @@ std::string Arbiter::state_text() const {
     for (const auto& [lun, solo] : seen_.solos) {
         solos[lun] = solo.site;
     }
+    Names unproven;
+    for (const auto& [lun, its] : plan_.luns) {
+        if (its.copies.contains(plan_.own) && !trust_.covers(lun)) {
+            unproven.insert(lun);
+        }
+    }
     const json state = {{"host", plan_.own},
                         {"members", members_},
                         {"ring_age_ms", standing().ring_age.count()},
@@ -185,6 +192,7 @@ std::string Arbiter::state_text() const {
                         {"reason", witness_error_.empty() ? reason_ : witness_error_},
                         {"witness", witness_error_.empty()},
                         {"hosts", std::move(hosts)},
+                        {"unproven", unproven},
                         {"written_alone", std::move(solos)}};
     return state.dump(-1, ' ', false, json::error_handler_t::replace);
 }
@@ -196,6 +204,9 @@ Reply Arbiter::answer(const std::vector<std::string>& words) {
         return {Proof::given, 0, state_text()};
     }
     if (question == question::solo) { // every monitor asks; it is enough that it was so before
+        if (plan_.luns.contains(name)) {
+            trust_.note_whole(name);
+        }
         return about_solo(question, name, 0);
     }
     if (question == question::luns) {

@@ -1,7 +1,5 @@
 #include "arbiter/arbiter.hpp"
 
-#include <twinsite/base/file.hpp>
-#include <twinsite/base/text.hpp>
 #include <twinsite/log/log.hpp>
 
 #include <fmt/format.h>
@@ -31,8 +29,8 @@ std::string_view word(Vote vote) {
 Arbiter::Arbiter(Plan plan, std::string boot, std::filesystem::path record, Adapters adapters)
     : plan_(std::move(plan))
     , boot_(std::move(boot))
-    , record_(std::move(record))
     , adapters_(adapters)
+    , trust_(std::move(record), adapters_.clock)
     , ring_since_(adapters_.clock.now()) {}
 
 void Arbiter::adopt(const Plan& plan) {
@@ -153,7 +151,11 @@ void Arbiter::turn() {
     }
     asked_ = sent;
     take(*answer);
-    check_memory();
+    if (seen_.memory.empty()) {
+        // No earlier witness had this one.
+        const auto mark = fmt::format("{}@{}", boot_, sent.time_since_epoch().count());
+        static_cast<void>(commit(begin_memory(mark)));
+    }
     decide();
 }
 
@@ -164,6 +166,7 @@ void Arbiter::take(const witness::Answer& answer) {
     }
     read_ = now;
     seen_ = answer.state;
+    trust_.hear(seen_.memory);
     note_life();
 }
 
@@ -177,28 +180,6 @@ void Arbiter::note_life() {
         } else if (since == silent_since_.end() || since->second.second != start) {
             silent_since_[host] = {adapters_.clock.now(), start};
         }
-    }
-}
-
-void Arbiter::check_memory() {
-    if (seen_.memory.empty()) {
-        static_cast<void>(commit(begin_memory(boot_ + "@" + ring_)));
-        return;
-    }
-    const std::string known(trim(read_file(record_).value_or("")));
-    const bool other = known != seen_.memory;
-    if (other && may_trust_anew(plan_.hosts, standing())) {
-        const auto stored = replace_file(record_, seen_.memory + "\n", 0600);
-        if (!stored) {
-            log::warning("{}", stored.error().message);
-            return;
-        }
-        log::notice("the witness is trusted again");
-        forgotten_ = false;
-    } else if (other != forgotten_) {
-        forgotten_ = other;
-        log::warning("the witness is new: who wrote a LUN alone is known only when all hosts have "
-                     "been together for half a minute");
     }
 }
 

@@ -3,6 +3,7 @@
 #pragma once
 
 #include "arbiter/plan.hpp"
+#include "arbiter/trust.hpp"
 
 #include <twinsite/arbiter/client.hpp>
 #include <twinsite/arbiter/solo.hpp>
@@ -58,8 +59,6 @@ private:
     Result<witness::Answer> renew_presence(const Deadline& deadline);
     void take(const witness::Answer& answer);
     void note_life();
-    /// The witness still has all that it was ever told.
-    void check_memory();
     void decide();
     bool commit(const Transaction& transaction);
     /// The transaction came through, or what hindered it.
@@ -76,8 +75,8 @@ private:
 
     Plan plan_;
     std::string boot_;
-    std::filesystem::path record_;
     Adapters adapters_;
+    Trust trust_;
     // Corosync
     std::string ring_;
     Names members_;
@@ -94,7 +93,6 @@ private:
     std::string witness_error_{"the witness has not been asked yet"};
     std::map<std::string, std::pair<TimePoint, std::string>> silent_since_; ///< and which start
     bool condemned_ = false;
-    bool forgotten_ = false; ///< the witness has another memory than the one on record
     // What follows
     Decision decision_;
     std::string reason_;

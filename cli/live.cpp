@@ -30,7 +30,8 @@ site::Arbiter arbiter_in(const Json& said) {
     site::Arbiter state{.witness = said.at("witness"),
                         .votes = said.at("vote"),
                         .reason = said.at("reason"),
-                        .written_alone = said.at("written_alone")};
+                        .written_alone = said.at("written_alone"),
+                        .unproven = said.at("unproven")};
     for (const auto& [host, its] : said.at("hosts").items()) {
         const site::Arbiter::Host known{its.at("present"), its.at("lead"), its.at("dead")};
         state.hosts[host] = known;

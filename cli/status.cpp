@@ -127,6 +127,7 @@ Json arbiter_json(const site::Arbiter& arbiter) {
             {"reason", arbiter.reason},
             {"written_alone", arbiter.written_alone},
             {"beyond_cut", arbiter.beyond},
+            {"unproven", arbiter.unproven},
             {"hosts", std::move(hosts)}};
 }
 

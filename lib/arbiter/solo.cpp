@@ -8,8 +8,8 @@ namespace {
 
 /// A copy that is promoted elsewhere asks first.
 constexpr Milliseconds head_start{10'000};
-/// Each monitor says it again: every 9 s, and it may take 20 s.
-constexpr Milliseconds said_anew{30'000};
+/// What a monitor says it may have seen at its start, and its timeout is 20 s.
+constexpr Milliseconds oldest_sight{30'000};
 
 Verdict of_decision(const Standing& here, const Decision& decision) {
     if (decision.ring != here.ring || decision.vote == Vote::undecided) {
@@ -32,8 +32,8 @@ Verdict may_go_on(const Standing& here, const Decision& decision, const Parted& 
     return of_decision(here, decision);
 }
 
-bool may_trust_anew(const Hosts& hosts, const Standing& here) {
-    return here.members == hosts.all() && here.ring_age >= said_anew;
+bool may_trust_anew(Milliseconds heard_for) {
+    return heard_for >= oldest_sight;
 }
 
 Verdict may_promote(const Hosts& hosts, const Standing& here, const Decision& decision,

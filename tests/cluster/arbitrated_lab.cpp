@@ -12,6 +12,15 @@ Story::Story(Stage& stage)
     , booted_(boots(stage)) {
     must(stage.wait(seconds(120), [&] { return stage.missing_at_home(stage.observer({})); }),
          "it begins at home");
+    for (const auto& [name, node] : stage.plan().nodes) {
+        const auto trusted = [this, host = name] {
+            const auto said = lab().on(host, "! twinsite status | grep 'witness is new'");
+            return said ? "" : said.error().message;
+        };
+        if (node.storage) {
+            must(stage.wait(seconds(60), trusted), "the witness is trusted");
+        }
+    }
 }
 
 void Story::place(const std::string& guest, const std::string& node) {

@@ -42,7 +42,8 @@ inline constexpr std::string_view promote = "promote"; ///< the same for a copy 
 inline constexpr std::string_view would_promote = "would-promote"; ///< takes nothing
 /// Also where the other site wrote alone: an operator accepts that this is lost.
 inline constexpr std::string_view seize = "seize";
-inline constexpr std::string_view solo = "solo";         ///< LUN: given, with its revision
+/// LUN: given, with its revision. Only who has just seen both copies the same may ask.
+inline constexpr std::string_view solo = "solo";
 inline constexpr std::string_view end_solo = "end-solo"; ///< LUN REVISION: both copies are the same
 inline constexpr std::string_view state = "state";       ///< everything, as JSON in the reason
 } // namespace question

@@ -33,9 +33,10 @@ struct Parted {
 Verdict may_go_on(const Standing& here, const Decision& decision, const Parted& parted,
                   Milliseconds notice);
 
-/// After the witness has forgotten what it knew, it knows all again: everybody has been here for so
-/// long that whoever writes a LUN alone has said so anew.
-bool may_trust_anew(const Hosts& hosts, const Standing& here);
+/// A monitor has found both copies the same, and the witness has had its present memory for
+/// HEARD_FOR: so whoever writes the LUN alone from now on has told this witness, not an earlier
+/// one.
+bool may_trust_anew(Milliseconds heard_for);
 
 /// The copy here may be promoted: it has every acknowledged write, and nobody else will write.
 Verdict may_promote(const Hosts& hosts, const Standing& here, const Decision& decision,

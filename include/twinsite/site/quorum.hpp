@@ -52,6 +52,8 @@ struct Arbiter {
     /// Hosts beyond a cut that go on by themselves.
     std::vector<std::string> beyond{};
     std::map<std::string, Host> hosts{};
+    /// LUNs that this host would not take over: the witness is new, and may have forgotten a solo.
+    std::vector<std::string> unproven{};
 };
 
 struct Quorum {

@@ -139,6 +139,11 @@ std::vector<std::string> arbiter_sentences(const SiteMap& map) {
                                   "before both copies are the same again",
                                   lun, site, site));
     }
+    if (!arbiter.unproven.empty()) {
+        all.push_back(fmt::format("the witness is new: this host does not take over {} before it "
+                                  "has seen both copies the same",
+                                  join(arbiter.unproven, ", ")));
+    }
     if (arbiter.beyond.empty()) {
         all.push_back(cut_sentence(map));
     }

@@ -22,7 +22,6 @@ void World::corosync() {
             const Host before = host;
             host = {
                 .name = name, .site = before.site, .clock = before.clock, .boot = before.boot + 1};
-            host.witness_mark = before.witness_mark;
             host.next_turn = now_ + between(0, 3'000);
             note(fmt::format("{} starts", name));
         }
@@ -190,8 +189,9 @@ void World::heard(Host& host, Time sent, const WitnessState& seen) {
     }
     if (seen.memory.empty()) {
         witness_.commit(begin_memory(std::to_string(now_)), host.name);
-    } else if (may_trust_anew(sites_, standing_of(host))) {
-        host.witness_mark = seen.memory;
+    } else if (seen.memory != host.memory) {
+        host.memory = seen.memory;
+        host.memory_at = now_;
     }
     const Judgement judgement = judge(sites_, standing_of(host), seen);
     const std::string ring = std::to_string(host.ring);

@@ -17,6 +17,11 @@ void World::drbd(Lun& lun) {
             copy.said_at = now_;
             ask_for_solo(lun, copy);
         }
+        const Host& host = hosts_.at(copy.host);
+        if (lun.connected && lun.copies[0].complete && lun.copies[1].complete &&
+            !host.memory.empty() && may_trust_anew(Milliseconds(now_ - host.memory_at))) {
+            copy.trusted = host.memory;
+        }
         if (copy.promoted && lun.connected && now_ >= lun.looked_at) {
             lun.looked_at = now_ + between(3'000, 9'000);
             end_solo(lun, copy);

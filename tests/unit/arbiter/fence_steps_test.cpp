@@ -114,10 +114,7 @@ TEST_F(Service, a_member_is_fenced_when_the_cluster_wants_it_and_not_for_a_cut_t
 }
 
 TEST_F(Service, a_host_is_fenced_without_the_witness_and_its_lun_taken_when_that_is_back) {
-    for (int turn = 0; turn < 2; ++turn) { // until the witness is trusted
-        clock.pause(Milliseconds(61'000));
-        a1.turn();
-    }
+    trust();
     a1.witness.answers = false;
     ASSERT_TRUE(shared.commit({{}, {{"present/b1", {}}}}, "b1"));
     a1.join("1.8", {1, 2, 4});

@@ -122,6 +122,21 @@ TEST(ArbitratedModel, no_acknowledged_write_is_lost_and_all_comes_home_by_itself
     }
 }
 
+/// The membership still has the dead, and has stood for long.
+TEST(ArbitratedModel, a_witness_that_is_set_up_anew_just_when_a_site_dies_in_a_cut) {
+    for (Time after = 0; after <= 12'000; after += 2'000) {
+        World world({{"a", 2}, {"b", 2}}, 1);
+        world.partition({world.sites().of("a"), world.sites().of("b")}, true, false);
+        world.run(30'000);
+        world.kill("b1", 0);
+        world.kill("b2", 0);
+        world.run(after);
+        world.witness_forgets();
+        world.run(120'000);
+        ASSERT_EQ(world.violation(), "") << world.history();
+    }
+}
+
 /// Every way in which HOSTS, from the one numbered NEXT on, can fall apart.
 void fall_apart(const std::vector<std::string>& hosts, std::size_t next, std::vector<Names>& groups,
                 const std::function<void()>& visit) {

@@ -105,11 +105,11 @@ void World::promote(Host& dc, Lun& lun) {
         const Asker asker{host.name, host.site, host.decision.lead};
         ask(
             host,
-            [this, &host, asker, asked = parted(lun, copy)](const WitnessState& seen) {
+            [this, &host, &copy, asker, asked = parted(lun, copy)](const WitnessState& seen) {
                 const auto may =
                     may_promote(sites_, standing_of(host), host.decision, seen, asked, notice());
-                const bool known =
-                    seen.memory == host.witness_mark || seen.solos.contains(asked.lun);
+                const bool known = (!seen.memory.empty() && seen.memory == copy.trusted) ||
+                                   seen.solos.contains(asked.lun);
                 return may.proof != Proof::given || !known ? std::nullopt
                        : seen.is_dead(asked.peer) ? take_over(seen, asked.lun, asker, asked.peer)
                                                   : go_solo(seen, asked.lun, asker);

@@ -101,6 +101,15 @@ protected:
     OneHost a1{"a1", shared, clock};
     OneHost b1{"b1", shared, clock};
 
+    /// Both have seen their mirrors whole under this witness.
+    void trust() {
+        clock.pause(Milliseconds(61'000));
+        for (OneHost* host : {&a1, &b1}) {
+            host->turn();
+            host->arbiter.answer({"solo", "red"});
+            host->arbiter.answer({"solo", "blue"});
+        }
+    }
     void cut() {
         a1.join("1.8", {1, 2});
         b1.join("3.8", {3, 4});

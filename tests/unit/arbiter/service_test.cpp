@@ -44,11 +44,7 @@ TEST_F(Service, a_quiet_cluster_changes_next_to_nothing_at_the_witness) {
 }
 
 TEST_F(Service, a_lun_moves_when_its_host_is_drained) {
-    for (int turn = 0; turn < 2; ++turn) { // until the witness is trusted
-        clock.pause(Milliseconds(61'000));
-        a1.turn();
-        b1.turn();
-    }
+    trust();
     EXPECT_NE(proof(b1, {"promote", "red", "500"}), Proof::given) << "a1 may write it";
     EXPECT_EQ(proof(b1, {"promote", "red", "500", "peer-was-unpromoted"}), Proof::given);
     a1.turn();
@@ -123,11 +119,7 @@ TEST_F(Service, a_condemned_host_ends_itself_and_its_next_start_does_not) {
 }
 
 TEST_F(Service, a_witness_that_was_set_up_anew_proves_nothing_about_luns) {
-    for (int turn = 0; turn < 2; ++turn) { // all hosts have been together for a while
-        clock.pause(Milliseconds(61'000));
-        a1.turn();
-        b1.turn();
-    }
+    trust();
     a1.join("1.8", {1, 2});
     ASSERT_TRUE(shared.commit({{}, {{"dead/b1", "boot-b1"}, {"boot/b1", "boot-b1"}}}, "a1"));
     a1.turn();
@@ -138,6 +130,31 @@ TEST_F(Service, a_witness_that_was_set_up_anew_proves_nothing_about_luns) {
     a1.turn();
     EXPECT_THAT(a1.arbiter.answer({"would-promote", "blue", "90000"}).reason,
                 HasSubstr("the witness is new"));
+    EXPECT_EQ(proof(a1, {"seize", "blue", "90000"}), Proof::given) << "go-live";
+}
+
+TEST_F(Service, a_new_witness_is_trusted_with_each_lun_that_was_seen_whole_since) {
+    const auto unproven = [](Arbiter& arbiter) {
+        const std::string state = arbiter.answer({"state"}).reason;
+        const std::size_t begin = state.find("\"unproven\":") + 11;
+        return state.substr(begin, state.find(']', begin) + 1 - begin);
+    };
+    trust();
+    EXPECT_EQ(unproven(a1.arbiter), "[]");
+    shared = model::Witness();
+    a1.turn();
+    b1.turn();
+    EXPECT_EQ(unproven(b1.arbiter), R"(["blue","red"])") << "it has not seen the witness empty";
+    a1.arbiter.answer({"solo", "red"}); // it may have looked before
+    clock.pause(Milliseconds(600'000));
+    a1.turn();
+    EXPECT_EQ(unproven(a1.arbiter), R"(["blue","red"])") << "all hosts together prove nothing";
+    a1.arbiter.answer({"solo", "red"});
+    EXPECT_EQ(unproven(a1.arbiter), R"(["blue"])");
+    Arbiter next(plan_for("a1"), "another boot", a1.scratch.path() / "witness",
+                 {a1.device, a1.witness, clock});
+    next.turn();
+    EXPECT_EQ(unproven(next), R"(["blue"])");
 }
 
 TEST_F(Service, nonsense_is_refused) {

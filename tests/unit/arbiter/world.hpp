@@ -75,7 +75,8 @@ struct Host {
     Time lease_from = -1'000'000;
     Time read_at = 0; ///< the witness
     Decision decision{};
-    std::string witness_mark{}; ///< on disk: of the witness that it trusts
+    std::string memory{}; ///< of the witness, as last heard
+    Time memory_at = 0;
     bool casts = false;
     Time cast_at = 0;
     std::map<std::string, Time> gone_at{};
@@ -97,7 +98,8 @@ struct Copy {
     bool alone = false; ///< may write without the other
     bool complete = true;
     bool asks = false;
-    Time said_at = 0; ///< when it last told the witness that it writes alone
+    Time said_at = 0;      ///< when it last told the witness that it writes alone
+    std::string trusted{}; ///< on disk: the memory of the witness that knows all about it
 };
 
 struct Lun {

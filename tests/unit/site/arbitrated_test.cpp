@@ -132,6 +132,7 @@ TEST(ArbitratedStatus, says_who_has_a_lease_and_what_a_cut_would_do) {
         {with({.dead = true}, well), "leads: rz1 by rz1-a, rz1-b; rz2 by rz2-b"},
         {with(unheard, unheard), "each other now, rz2 DOES NOT GO ON"},
         {with(well, well, false), "no host reaches the witness ENDS ITSELF"},
+        {{.unproven = {"red"}}, "this host does not take over red before"},
         {{.answers = false, .reason = "refused"}, "arbiter DOES NOT ANSWER: refused"}};
     const Topology topology = arbitrated();
     for (const auto& [arbiter, words] : rows) {

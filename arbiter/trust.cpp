@@ -1,0 +1,58 @@
+#include "arbiter/trust.hpp"
+
+#include <twinsite/arbiter/solo.hpp>
+#include <twinsite/base/file.hpp>
+#include <twinsite/base/text.hpp>
+#include <twinsite/log/log.hpp>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <utility>
+
+namespace twinsite::arbiter {
+
+// The record: a line of LUNs, then the memory, which is anybody's text.
+Trust::Trust(std::filesystem::path record, const Clock& clock)
+    : record_(std::move(record))
+    , clock_(clock)
+    , heard_since_(clock.now()) {
+    const std::string text = read_file(record_).value_or("");
+    if (const std::size_t end = text.find('\n'); end != std::string::npos) {
+        const auto luns = split(text.substr(0, end));
+        luns_ = {luns.begin(), luns.end()};
+        memory_ = text.substr(end + 1);
+    }
+    if (memory_.empty()) {
+        luns_.clear();
+    }
+}
+
+void Trust::hear(const std::string& memory) {
+    if (memory == memory_) {
+        return;
+    }
+    if (!luns_.empty()) {
+        log::warning("the witness is new: no LUN is taken over before both of its copies have "
+                     "been seen to be the same");
+    }
+    memory_ = memory;
+    heard_since_ = clock_.now();
+    luns_.clear();
+}
+
+void Trust::note_whole(const std::string& lun) {
+    const auto heard_for = std::chrono::duration_cast<Milliseconds>(clock_.now() - heard_since_);
+    if (memory_.empty() || covers(lun) || !may_trust_anew(heard_for)) {
+        return;
+    }
+    luns_.insert(lun);
+    log::notice("the witness knows all about {}", lun);
+    const auto stored =
+        replace_file(record_, fmt::format("{}\n{}", fmt::join(luns_, " "), memory_), 0600);
+    if (!stored) {
+        log::warning("{}", stored.error().message);
+    }
+}
+
+} // namespace twinsite::arbiter

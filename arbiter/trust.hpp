@@ -1,0 +1,32 @@
+// A witness that was set up anew has forgotten who wrote a LUN alone. Its silence about a LUN
+// proves something again once this host has seen both copies the same (may_trust_anew).
+#pragma once
+
+#include <twinsite/arbiter/hosts.hpp>
+#include <twinsite/base/deadline.hpp>
+
+#include <filesystem>
+#include <string>
+
+namespace twinsite::arbiter {
+
+class Trust {
+public:
+    /// RECORD outlasts a reboot. What cannot be read there is not trusted.
+    Trust(std::filesystem::path record, const Clock& clock);
+
+    /// The witness has this memory (WitnessState::memory).
+    void hear(const std::string& memory);
+    /// A monitor has found both copies of LUN the same.
+    void note_whole(const std::string& lun);
+    [[nodiscard]] bool covers(const std::string& lun) const { return luns_.contains(lun); }
+
+private:
+    std::filesystem::path record_;
+    const Clock& clock_;
+    std::string memory_;
+    TimePoint heard_since_;
+    Names luns_;
+};
+
+} // namespace twinsite::arbiter
