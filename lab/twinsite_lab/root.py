@@ -60,7 +60,8 @@ def machine_suite():
 def packages(suite):
     if suite in BESIDES:
         return PACKAGES + BESIDES[suite]
-    return [name for name in PACKAGES + PARTS_OF_LIBVIRT if name != "libsnmp40"]  # the next Debian's comes with snmp
+    # In the next Debian libsnmp has another number, and comes with snmp; pivot_root has left util-linux.
+    return [name for name in PACKAGES + PARTS_OF_LIBVIRT if name != "libsnmp40"] + ["util-linux-extra"]
 
 
 def key(suite=None):
