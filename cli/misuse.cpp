@@ -34,7 +34,9 @@ const CLI::App* command_named(const CLI::App& app, const std::string& name) {
 void add_options(const CLI::App& app, std::vector<std::string>& names) {
     for (const CLI::Option* option : app.get_options()) {
         for (const std::string& name : option->get_lnames()) {
-            names.push_back("--" + name);
+            if (std::find(names.begin(), names.end(), "--" + name) == names.end()) {
+                names.push_back("--" + name); // each command has a --help of its own
+            }
         }
     }
 }
