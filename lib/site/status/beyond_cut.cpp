@@ -1,3 +1,5 @@
+#include "lib/site/status/site_map_votes.hpp"
+
 #include <twinsite/site/ids.hpp>
 #include <twinsite/site/site_map.hpp>
 
@@ -18,6 +20,10 @@ bool has(const Names& names, std::string_view name) {
 
 } // namespace
 
+bool is_beyond_cut(const SiteMap& map, std::string_view node) {
+    return map.arbiter && has(map.arbiter->beyond, node);
+}
+
 void see_beyond_cut(SiteMap& map, std::vector<Finding>& findings) {
     if (!map.arbiter || map.arbiter->beyond.empty()) {
         return;
@@ -32,11 +38,18 @@ void see_beyond_cut(SiteMap& map, std::vector<Finding>& findings) {
     }
     std::set<std::string, std::less<>> theirs;
     std::set<std::string, std::less<>> luns;
+    std::set<std::string, std::less<>> apart;
     for (LunEntry& entry : map.luns) {
+        if (std::all_of(entry.copies.begin(), entry.copies.end(), [&](const CopyEntry& copy) {
+                return has(nodes, copy.node) || (copy.running && copy.state == CopyState::good);
+            })) {
+            apart.insert(mirror_id(entry.lun->name));
+        }
         const auto alone = map.arbiter->written_alone.find(entry.lun->name);
         if (entry.promoted_on.empty() && alone != map.arbiter->written_alone.end() &&
             sites.contains(alone->second)) {
             entry.place = Place::beyond;
+            entry.site = alone->second;
             luns.insert(entry.lun->name);
             theirs.insert({mirror_id(entry.lun->name), lun_group_id(entry.lun->name)});
         }
@@ -49,7 +62,11 @@ void see_beyond_cut(SiteMap& map, std::vector<Finding>& findings) {
             theirs.insert(vm_id(entry.vm->name));
         }
     }
-    std::erase_if(findings, [&](const Finding& finding) { return theirs.contains(finding.where); });
+    // The other site's PDUs are out of reach, and so is the other copy of each LUN.
+    std::erase_if(findings, [&](const Finding& finding) {
+        return theirs.contains(finding.where) || finding.code == "fencing-untested" ||
+               (finding.code == "mirror-degraded" && apart.contains(finding.where));
+    });
     findings.push_back({"sites-apart", Severity::warning, map.cluster,
                         fmt::format("the sites do not see each other: {} goes on by itself, and so "
                                     "does this one",

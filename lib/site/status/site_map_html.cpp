@@ -1,4 +1,5 @@
 #include "lib/site/status/site_map_page.hpp"
+#include "lib/site/status/site_map_votes.hpp"
 
 #include <twinsite/base/markup.hpp>
 
@@ -90,7 +91,7 @@ private:
                                 escape_markup(node.node->name),
                                 node.state == "online" ? "ok" : "bad", escape_markup(node.state));
             const std::int64_t usable = node.node->usable_mib();
-            if (node.node->compute && usable > 0) {
+            if (node.node->compute && usable > 0 && !is_beyond_cut(map_, node.node->name)) {
                 constexpr std::int64_t nearly_full = 90;
                 out_ += fmt::format("{}<small>{} of {} MiB</small><br>",
                                     page::bar(node.used_mib, usable, nearly_full), node.used_mib,
@@ -104,11 +105,13 @@ private:
             out_ += "\n";
         }
         std::string stopped;
+        std::string beyond;
         for (const VmEntry& entry : map_.vms) {
             if (entry.node.empty() && entry.vm->home == name) {
-                stopped += page::vm_box(map_, entry);
+                (entry.place == Place::beyond ? beyond : stopped) += page::vm_box(map_, entry);
             }
         }
+        out_ += beyond.empty() ? "" : "<h3>going on there</h3>" + beyond;
         out_ += stopped.empty() ? "" : "<h3 class=\"bad\">not running</h3>" + stopped;
         out_ += "</section>\n";
     }
@@ -134,7 +137,10 @@ private:
                 "<td data-label=\"promoted:\" class=\"{}\">{}</td><td>{}</td></tr>\n",
                 page::colour(map_, lun.lun->home), escape_markup(lun.lun->name),
                 escape_markup(lun.lun->home), lun.place == Place::home ? "ok" : "bad",
-                lun.promoted_on.empty() ? "nowhere" : escape_markup(lun.promoted_on), copies);
+                lun.place == Place::beyond ? "beyond the cut"
+                : lun.promoted_on.empty()  ? "nowhere"
+                                           : escape_markup(lun.promoted_on),
+                copies);
         }
         out_ += "</table></section>\n";
     }

@@ -11,8 +11,9 @@ namespace twinsite::site {
 
 namespace {
 
-std::string memory(const NodeEntry& entry) {
-    if (entry.node->memory_mib == 0 || !entry.node->compute) {
+std::string memory(const SiteMap& map, const NodeEntry& entry) {
+    if (entry.node->memory_mib == 0 || !entry.node->compute ||
+        is_beyond_cut(map, entry.node->name)) {
         return {};
     }
     return fmt::format("{} of {} MiB for VMs in use", entry.used_mib, entry.node->usable_mib());
@@ -42,7 +43,7 @@ void add_fault(const std::string& fault, Row& row) {
     }
 }
 
-void add_lun(const LunEntry& lun, std::vector<Row>& rows) {
+void add_lun(const SiteMap& map, const LunEntry& lun, std::vector<Row>& rows) {
     Row row{{"LUN"}, {lun.lun->name}};
     if (lun.place == Place::beyond) {
         rows.push_back({{"LUN"}, {lun.lun->name}, {"goes on beyond the cut"}});
@@ -66,7 +67,9 @@ void add_lun(const LunEntry& lun, std::vector<Row>& rows) {
              {""},
              {fmt::format("copy on {}", copy.node)},
              {fmt::format("{}{}{}", to_string(copy.state),
-                          copy.running ? "" : " (mirror not running)",
+                          copy.running                    ? ""
+                          : is_beyond_cut(map, copy.node) ? " (beyond the cut)"
+                                                          : " (mirror not running)",
                           follows ? fmt::format(", {} KiB behind", *lun.behind_kib) : ""),
               good ? Tone::good : Tone::warning}});
     }
@@ -134,12 +137,12 @@ std::string to_text(const SiteMap& map, bool colour) {
                 rows.push_back({{"node"},
                                 {entry.node->name},
                                 {entry.state, tone_of(entry.state)},
-                                {memory(entry)}});
+                                {memory(map, entry)}});
             }
         }
         for (const LunEntry& lun : map.luns) {
             if ((lun.site.empty() ? lun.lun->home : lun.site) == site) {
-                add_lun(lun, rows);
+                add_lun(map, lun, rows);
             }
         }
         for (const VmEntry& vm : map.vms) {

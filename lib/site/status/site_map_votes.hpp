@@ -23,6 +23,9 @@ std::vector<Peer> peers_of(const SiteMap& map);
 /// What the arbiter says, one sentence each; none where there is no arbiter.
 std::vector<std::string> arbiter_sentences(const SiteMap& map);
 
+/// NODE goes on beyond a cut: what Pacemaker says of it here is not true there.
+bool is_beyond_cut(const SiteMap& map, std::string_view node);
+
 /// "3 of 4 votes, 3 needed, with the witness's"; MAP has a quorum.
 std::string votes_sentence(const SiteMap& map);
 

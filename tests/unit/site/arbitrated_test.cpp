@@ -15,6 +15,7 @@
 namespace twinsite::site {
 namespace {
 
+using ::testing::AnyOf;
 using ::testing::Contains;
 using ::testing::ElementsAre;
 using ::testing::Field;
@@ -104,6 +105,7 @@ TEST(ArbitratedStatus, what_goes_on_beyond_a_cut_is_no_finding) {
     const Topology topology = arbitrated();
     SiteMap map = map_sites(topology, {});
     std::vector<Finding> findings{
+        {"fencing-untested", Severity::warning, "fence_rz2-a", "", "reboot it"},
         {"lun-away-from-home", Severity::warning, "lun_blue", "blue is promoted nowhere", ""},
         {"lun-away-from-home", Severity::warning, "lun_red", "red is promoted nowhere", ""}};
     map.arbiter = Arbiter{.witness = true,
@@ -115,6 +117,12 @@ TEST(ArbitratedStatus, what_goes_on_beyond_a_cut_is_no_finding) {
     EXPECT_THAT(findings, Contains(Field(&Finding::where, "lun_red")));
     EXPECT_THAT(findings, Contains(Field(&Finding::code, "sites-apart")));
     EXPECT_THAT(to_text(map), HasSubstr("goes on beyond the cut"));
+    EXPECT_THAT(to_text(map), HasSubstr("unknown (beyond the cut)"));
+    const std::string page = to_html(map, findings);
+    const std::size_t rz2 = page.find("<h2>rz2");
+    const std::string there = page.substr(rz2, page.find("</section>", rz2) - rz2);
+    EXPECT_THAT(there, Not(AnyOf(HasSubstr("not running"), HasSubstr("MiB"))));
+    EXPECT_THAT(page, HasSubstr("<td>blue</td><td>rz2 &rarr; rz1"));
 }
 
 TEST(ArbitratedStatus, says_who_has_a_lease_and_what_a_cut_would_do) {
