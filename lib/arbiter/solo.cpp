@@ -46,7 +46,7 @@ Verdict may_promote(const Hosts& hosts, const Standing& here, const Decision& de
     }
     // A planned move: Pacemaker has it demoted there, and promoted here, in one cluster.
     const bool handed_over = parted.peer_was_unpromoted && here.members.contains(parted.peer);
-    if (const Verdict verdict =
+    if (Verdict verdict =
             handed_over ? of_decision(here, decision) : may_go_on(here, decision, parted, notice);
         verdict.proof != Proof::given) {
         return verdict;

@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
+#include <unistd.h>
 
 #include <string>
 #include <string_view>
@@ -19,8 +20,9 @@ using ::testing::Not;
 class Lio : public ::testing::Test {
 protected:
     void SetUp() override {
-        if (const auto why = root_is_missing()) {
-            GTEST_SKIP() << *why;
+        // A node boots from the root without entering it, also in a container.
+        if (::geteuid() != 0 || !std::filesystem::exists(cached_root() / "usr/bin/env")) {
+            GTEST_SKIP() << root_is_missing().value_or("");
         }
     }
 
