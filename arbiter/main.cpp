@@ -13,6 +13,7 @@
 #include <poll.h>
 #include <sys/reboot.h>
 #include <sys/socket.h>
+#include <sys/stat.h>
 #include <sys/un.h>
 #include <unistd.h>
 
@@ -55,6 +56,14 @@ void tell_systemd(std::string_view text) {
     // NOLINTNEXTLINE(cppcoreguidelines-pro-type-reinterpret-cast): the sockets API is made so.
     static_cast<void>(::sendto(socket.get(), text.data(), text.size(), MSG_NOSIGNAL,
                                reinterpret_cast<const sockaddr*>(&address), size));
+}
+
+/// systemd.exec(5). There each line would stand twice.
+bool stderr_is_journal() {
+    const char* stream = std::getenv("JOURNAL_STREAM"); // NOLINT(concurrency-mt-unsafe): one thread
+    struct stat own {};
+    return stream != nullptr && ::fstat(STDERR_FILENO, &own) == 0 &&
+           fmt::format("{}:{}", own.st_dev, own.st_ino) == stream;
 }
 
 /// No shutdown and no sync: the others count on the end of everything that runs here.
@@ -153,7 +162,11 @@ int failure(const Error& error, int code = EXIT_FAILURE) {
 }
 
 int run(const std::string& file) {
-    const SystemClock clock;
+    SystemClock clock;
+    if (ask({std::string(question::state)}, clock, Deadline::after(clock, 3 * second))) {
+        log::error("another arbiter runs on this host"); // and its vote is not ours to take back
+        return EXIT_FAILURE;
+    }
     const auto device = quorum::open_device();
     const LastVote last_vote(std::string(socket_file) + ".voted", clock);
     if (device) {
@@ -172,10 +185,8 @@ int run(const std::string& file) {
 } // namespace
 
 int main(int argc, char** argv) {
-    // systemd.exec(5): there both would end in the journal.
-    const bool journal = std::getenv("JOURNAL_STREAM") != nullptr; // NOLINT(concurrency-mt-unsafe)
     const log::Session session(
-        {.name = "twinsite-arbiter", .use_stderr = !journal, .use_syslog = true});
+        {.name = "twinsite-arbiter", .use_stderr = !stderr_is_journal(), .use_syslog = true});
     try {
         return run(argc > 1 ? argv[1] : "/etc/twinsite/topology.json");
     } catch (const std::exception& bug) {

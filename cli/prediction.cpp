@@ -20,7 +20,6 @@
 #include <fmt/format.h>
 
 #include <cstdio>
-#include <filesystem>
 
 namespace twinsite::cli {
 
@@ -182,8 +181,7 @@ Status still_harmless(cluster::Configuration& live, const Prediction& prediction
 
 /// Under "arbitrated" both sides of a cut have the quorum, and a CIB of their own.
 Status refuse_in_a_cut(const cluster::Configuration& live, const site::Xml& cib) {
-    std::error_code none;
-    if (!live.acts() || !std::filesystem::exists(arbiter::socket_file, none)) {
+    if (!live.acts() || !arbiter::is_in_charge()) {
         return {};
     }
     const site::Arbiter arbiter = arbiter_state();

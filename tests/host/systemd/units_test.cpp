@@ -129,6 +129,8 @@ TEST_F(Arbitrated, the_arbiter_votes_before_pacemaker_starts_and_is_replaced_whe
     EXPECT_GE(time_of("pacemaker", "InactiveExit"), time_of("twinsite-arbiter", "ActiveEnter"));
     await("twinsite status | grep '^leases: rz1-a'");
     EXPECT_EQ(type("journalctl -u twinsite-arbiter | grep -c 'members: rz1-a'"), "1\n");
+    EXPECT_THAT(type("! /usr/libexec/twinsite/twinsite-arbiter /no/such/file 2>&1"),
+                ::testing::HasSubstr("another arbiter runs"));
 
     type("systemctl kill -s STOP twinsite-arbiter; twinsite status | grep 'arbiter DOES NOT'");
     await("journalctl -u twinsite-arbiter | grep 'Watchdog timeout'");
