@@ -36,10 +36,11 @@ void upgrade(Script& script, const std::string& node) {
     });
     script.run(other, fmt::format("twinsite undrain node {} --yes --wait 250", node), seconds(300));
     await_home(script, seconds(200));
-    script.tell(fmt::format("{}: {}", node,
-                            script.run(node, "pacemakerd --version | head -n 1; "
-                                             "qemu-system-x86_64 --version | head -n 1; "
- "dpkg-query -W -f '${Package} ${db:Status-Status}' twinsite")));
+    script.tell(fmt::format(
+        "{}: {}", node,
+        script.run(node, "pacemakerd --version | head -n 1; "
+                         "qemu-system-x86_64 --version | head -n 1; "
+                         "dpkg-query -W -f '${Package} ${db:Status-Status}' twinsite")));
 }
 
 EventResult one_after_the_other(Stage& stage) {
@@ -48,7 +49,8 @@ EventResult one_after_the_other(Stage& stage) {
     for (const std::string& node : stage.plan().node_names) {
         upgrade(script, node);
         const bool last = node == stage.plan().node_names.back();
-        const std::string said = script.run(node, "twinsite check --live 2>&1 | grep mixed-versions; true");
+        const std::string said =
+            script.run(node, "twinsite check --live 2>&1 | grep mixed-versions; true");
         script.must(said.empty() == last, "check --live tells whether versions are mixed: " + said);
         script.tell(said);
     }
