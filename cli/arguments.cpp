@@ -1,10 +1,9 @@
 #include "cli/arguments.hpp"
 
-#include "cli/command_lock.hpp"
 #include "cli/disks/arguments.hpp"
 #include "cli/fleet.hpp"
 #include "cli/load_history.hpp"
-#include "cli/rehearse_arguments.hpp"
+#include "cli/rehearse.hpp"
 
 #include <twinsite/base/table.hpp>
 

@@ -8,14 +8,12 @@
 #include <twinsite/base/file.hpp>
 #include <twinsite/cluster/configuration.hpp>
 #include <twinsite/cluster/quorum.hpp>
-#include <twinsite/cluster/state.hpp>
+#include <twinsite/cluster/simulation.hpp>
 #include <twinsite/config/topology_file.hpp>
 #include <twinsite/site/capacity.hpp>
 #include <twinsite/site/check.hpp>
 #include <twinsite/site/check_domain.hpp>
 #include <twinsite/site/check_live.hpp>
-#include <twinsite/site/check_quorum.hpp>
-#include <twinsite/site/check_waiting.hpp>
 
 #include <fmt/format.h>
 

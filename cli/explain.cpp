@@ -1,9 +1,9 @@
 #include "cli/commands.hpp"
 #include "cli/json.hpp"
 
-#include <twinsite/base/choice.hpp>
 #include <twinsite/base/table.hpp>
-#include <twinsite/site/finding_kinds.hpp>
+#include <twinsite/base/text.hpp>
+#include <twinsite/site/finding.hpp>
 
 #include <fmt/format.h>
 

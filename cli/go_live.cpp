@@ -10,7 +10,7 @@
 #include <twinsite/mirror/accepted_loss.hpp>
 #include <twinsite/mirror/contact.hpp>
 #include <twinsite/process/command.hpp>
-#include <twinsite/site/check_waiting.hpp>
+#include <twinsite/site/check.hpp>
 #include <twinsite/site/go_live.hpp>
 
 #include <fmt/format.h>

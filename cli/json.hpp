@@ -4,7 +4,7 @@
 #include "cli/command.hpp"
 
 #include <twinsite/site/finding.hpp>
-#include <twinsite/site/movement.hpp>
+#include <twinsite/site/state.hpp>
 
 #include <nlohmann/json.hpp>
 #include <vector>

@@ -4,7 +4,7 @@
 
 #include <twinsite/arbiter/client.hpp>
 #include <twinsite/base/deadline.hpp>
-#include <twinsite/cluster/state.hpp>
+#include <twinsite/cluster/simulation.hpp>
 #include <twinsite/process/command.hpp>
 
 namespace twinsite::cli {

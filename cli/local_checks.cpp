@@ -6,7 +6,7 @@
 #include <twinsite/deploy/node_files.hpp>
 #include <twinsite/mirror/drbd.hpp>
 #include <twinsite/process/command.hpp>
-#include <twinsite/site/check_corosync.hpp>
+#include <twinsite/site/check.hpp>
 #include <twinsite/site/check_live.hpp>
 #include <twinsite/site/ids.hpp>
 

@@ -1,8 +1,8 @@
 // twinsite: generates, checks and shows the configuration of a two-site cluster.
 #include "cli/arguments.hpp"
-#include "cli/command_lock.hpp"
 #include "cli/commands.hpp"
 #include "cli/edited_topology.hpp"
+#include "cli/fleet.hpp"
 #include "cli/misuse.hpp"
 
 #include <twinsite/base/text.hpp>

@@ -1,6 +1,5 @@
 #include "cli/misuse.hpp"
 
-#include <twinsite/base/choice.hpp>
 #include <twinsite/base/text.hpp>
 
 #include <fmt/format.h>

@@ -1,6 +1,6 @@
 #include "cli/named_disk.hpp"
 
-#include <twinsite/base/choice.hpp>
+#include <twinsite/base/text.hpp>
 #include <twinsite/site/check_domain.hpp>
 
 #include <vector>

@@ -2,7 +2,6 @@
 
 #include "cli/live.hpp"
 #include "cli/settle.hpp"
-#include "cli/stop_first.hpp"
 
 #include <twinsite/arbiter/client.hpp>
 #include <twinsite/base/deadline.hpp>
@@ -10,11 +9,9 @@
 #include <twinsite/cluster/quorum.hpp>
 #include <twinsite/cluster/simulation.hpp>
 #include <twinsite/process/command.hpp>
-#include <twinsite/site/check_corosync.hpp>
-#include <twinsite/site/cib.hpp>
-#include <twinsite/site/interruption.hpp>
-#include <twinsite/site/maintenance.hpp>
-#include <twinsite/site/merge.hpp>
+#include <twinsite/site/change.hpp>
+#include <twinsite/site/check.hpp>
+#include <twinsite/site/render.hpp>
 #include <twinsite/site/site_map.hpp>
 
 #include <fmt/format.h>

@@ -7,8 +7,8 @@
 
 #include <twinsite/base/result.hpp>
 #include <twinsite/cluster/configuration.hpp>
-#include <twinsite/site/difference.hpp>
-#include <twinsite/site/movement.hpp>
+#include <twinsite/site/change.hpp>
+#include <twinsite/site/state.hpp>
 #include <twinsite/site/utilization.hpp>
 #include <twinsite/site/xml.hpp>
 

@@ -1,6 +1,6 @@
 #include "cli/rehearse.hpp"
 
-#include <twinsite/process/hand_over.hpp>
+#include <twinsite/process/command.hpp>
 
 #include <filesystem>
 

@@ -1,12 +1,9 @@
 #include "cli/commands.hpp"
 #include "cli/local_node.hpp"
 
-#include <twinsite/base/choice.hpp>
 #include <twinsite/base/file.hpp>
 #include <twinsite/base/text.hpp>
-#include <twinsite/site/cib.hpp>
-#include <twinsite/site/files.hpp>
-#include <twinsite/site/shell_forms.hpp>
+#include <twinsite/site/render.hpp>
 
 #include <fmt/format.h>
 

@@ -3,7 +3,6 @@
 #include "cli/live.hpp"
 #include "cli/local_node.hpp"
 
-#include <twinsite/base/choice.hpp>
 #include <twinsite/base/deadline.hpp>
 #include <twinsite/base/table.hpp>
 #include <twinsite/base/text.hpp>

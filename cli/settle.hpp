@@ -1,6 +1,8 @@
 // Waiting for Pacemaker to have done what it has begun.
 #pragma once
 
+#include "cli/commands.hpp"
+
 #include <twinsite/base/deadline.hpp>
 #include <twinsite/base/result.hpp>
 #include <twinsite/cluster/configuration.hpp>
@@ -21,5 +23,18 @@ wait_for_migrations(cluster::Configuration& live,
 
 /// Until Pacemaker would do nothing more. Error timeout, naming what is still to be done.
 Status wait_until_settled(cluster::Configuration& live, Milliseconds timeout);
+
+// What a change removes while it runs is stopped before it is removed.
+
+/// Stops what BEFORE has and AFTER has not, and waits until it is stopped: ten minutes, or as long
+/// as CONSENT waits. Returns the CIB that the change then begins with: BEFORE itself where nothing
+/// had to be stopped. TELL hears what is waited for. CHANGED becomes true when the cluster's
+/// configuration was changed for it; the same command may follow after any error.
+/// Errors: conflict when CONSENT does not cover it, or somebody else changed the configuration in
+/// between; timeout when it did not stop; those of the cluster.
+Result<site::Xml> stop_what_goes(cluster::Configuration& live, const site::Xml& before,
+                                 const site::Xml& after, const Consent& consent,
+                                 const std::function<void(const std::string&)>& tell,
+                                 bool& changed);
 
 } // namespace twinsite::cli

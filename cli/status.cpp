@@ -7,9 +7,8 @@
 #include <twinsite/base/deadline.hpp>
 #include <twinsite/base/file.hpp>
 #include <twinsite/cluster/quorum.hpp>
+#include <twinsite/site/check.hpp>
 #include <twinsite/site/check_live.hpp>
-#include <twinsite/site/check_quorum.hpp>
-#include <twinsite/site/check_waiting.hpp>
 #include <twinsite/site/site_map.hpp>
 
 #include <fmt/format.h>

@@ -9,7 +9,7 @@
 #include <twinsite/cluster/simulation.hpp>
 #include <twinsite/process/command.hpp>
 #include <twinsite/site/ids.hpp>
-#include <twinsite/site/vms_left.hpp>
+#include <twinsite/site/what_if.hpp>
 
 #include <fmt/format.h>
 

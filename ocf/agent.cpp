@@ -4,7 +4,7 @@
 #include "ocf/last_parameters.hpp"
 #include "ocf/roll_call.hpp"
 
-#include <twinsite/base/one_line.hpp>
+#include <twinsite/base/text.hpp>
 #include <twinsite/log/log.hpp>
 
 #include <fmt/format.h>

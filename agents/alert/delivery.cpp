@@ -1,7 +1,6 @@
 #include "agents/alert/delivery.hpp"
 
 #include <twinsite/base/file.hpp>
-#include <twinsite/base/one_line.hpp>
 #include <twinsite/base/text.hpp>
 
 #include <fmt/format.h>

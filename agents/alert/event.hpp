@@ -1,7 +1,9 @@
 // What Pacemaker tells an alert agent, in CRM_alert_* ("Pacemaker Administration", Alert Agents).
 #pragma once
 
+#include <twinsite/base/deadline.hpp>
 #include <twinsite/base/result.hpp>
+#include <twinsite/process/command.hpp>
 
 #include <cstdint>
 #include <functional>
@@ -35,5 +37,16 @@ using Environment = std::function<std::string(const char*)>;
 
 /// Error invalid_config: Pacemaker has not started this.
 Result<Event> read_event(const Environment& environment);
+
+// Pacemaker tells alert agents that something failed, and not why: that stands in the cluster's
+// status.
+
+/// The reason that belongs to EVENT in STATUS, the <lrm_resource> of its resource on its node; an
+/// older failure's does not count. Error not_found: it is not there yet.
+Result<std::string> reason_in(const Event& event, std::string_view status);
+
+/// Asks until the failure has reached the status; "" when it does not before the deadline.
+std::string failure_reason(const Event& event, process::CommandRunner& runner, Clock& clock,
+                           const Deadline& deadline);
 
 } // namespace twinsite::alert

@@ -1,7 +1,7 @@
 // Pacemaker's alerts as one sentence for people, by mail or webhook. Pacemaker runs it as the user
 // hacluster.
 #include "agents/alert/delivery.hpp"
-#include "agents/alert/failure_reason.hpp"
+#include "agents/alert/event.hpp"
 #include "agents/alert/sentence.hpp"
 
 #include <twinsite/base/text.hpp>

@@ -1,6 +1,6 @@
 twinsite_library(
   iscsi_target_agent
-  SOURCES target_agent.cpp backing_watch.cpp description.cpp engine_choice.cpp local_addresses.cpp
+  SOURCES target_agent.cpp backing_watch.cpp description.cpp engine_choice.cpp
           network_check.cpp settings.cpp worker.cpp
   LINK twinsite_block twinsite_ocf twinsite_process twinsite_target)
 twinsite_program(

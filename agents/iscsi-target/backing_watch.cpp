@@ -2,9 +2,8 @@
 
 #include <twinsite/base/file.hpp>
 #include <twinsite/base/text.hpp>
-#include <twinsite/block/device_warning.hpp>
 #include <twinsite/block/errors.hpp>
-#include <twinsite/block/stack.hpp>
+#include <twinsite/block/facts.hpp>
 #include <twinsite/block/thin_pool.hpp>
 #include <twinsite/log/log.hpp>
 #include <twinsite/target/lio.hpp>

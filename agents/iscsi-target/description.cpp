@@ -1,4 +1,4 @@
-#include "agents/iscsi-target/description.hpp"
+#include "agents/iscsi-target/settings.hpp"
 
 #include <twinsite/target/specification.hpp>
 

@@ -1,9 +1,9 @@
-#include "agents/iscsi-target/description.hpp"
 #include "agents/iscsi-target/engine_choice.hpp"
+#include "agents/iscsi-target/settings.hpp"
 #include "agents/iscsi-target/target_agent.hpp"
 #include "agents/iscsi-target/worker.hpp"
 
-#include <twinsite/block/unused_mappings.hpp>
+#include <twinsite/block/holders.hpp>
 #include <twinsite/log/log.hpp>
 #include <twinsite/process/privileges.hpp>
 #include <twinsite/target/lio.hpp>

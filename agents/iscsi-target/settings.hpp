@@ -1,6 +1,7 @@
 // From the agent's parameters to what should be exported.
 #pragma once
 
+#include "ocf/description.hpp"
 #include "ocf/request.hpp"
 
 #include <twinsite/base/result.hpp>
@@ -15,5 +16,9 @@ Result<target::Specification> specification_of(const ocf::Values& values);
 /// tells what is not known. Errors are of the node, never invalid_config: another node's file may
 /// be right.
 Status read_secrets(target::Specification& specification, const ocf::Values& values);
+
+// The agent's parameter table.
+
+const ocf::Description& description();
 
 } // namespace twinsite::iscsi_target

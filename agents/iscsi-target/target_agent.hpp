@@ -2,7 +2,6 @@
 #pragma once
 
 #include "agents/iscsi-target/backing_watch.hpp"
-#include "agents/iscsi-target/local_addresses.hpp"
 #include "agents/iscsi-target/network_check.hpp"
 #include "ocf/agent.hpp"
 #include "ocf/request.hpp"

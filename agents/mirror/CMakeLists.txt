@@ -1,5 +1,5 @@
 twinsite_library(mirror_agent SOURCES arbitration.cpp caretaker.cpp cleanup.cpp description.cpp fence_review.cpp handler_file.cpp inspection.cpp link_history.cpp link_watcher.cpp
-                                      mirror_agent.cpp peer_watch.cpp promotion_ban.cpp promotion_score.cpp settings.cpp shown_facts.cpp split_watch.cpp
+                                      mirror_agent.cpp peer_watch.cpp promotion_ban.cpp attributes.cpp settings.cpp split_watch.cpp
                                       verify_plan.cpp
                  LINK twinsite_arbiter twinsite_mirror twinsite_ocf twinsite_log twinsite_quorum)
 twinsite_program(agent_mirror OUTPUT mirror DESTINATION ${TWINSITE_AGENT_DIR} SOURCES main.cpp

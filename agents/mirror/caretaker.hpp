@@ -3,9 +3,8 @@
 #pragma once
 
 #include "agents/mirror/arbitration.hpp"
+#include "agents/mirror/attributes.hpp"
 #include "agents/mirror/folders.hpp"
-#include "agents/mirror/promotion_score.hpp"
-#include "agents/mirror/shown_facts.hpp"
 #include "agents/mirror/split_watch.hpp"
 #include "agents/mirror/verify_plan.hpp"
 

@@ -1,4 +1,4 @@
-#include "agents/mirror/description.hpp"
+#include "agents/mirror/settings.hpp"
 
 #include <twinsite/base/copy_scores.hpp>
 

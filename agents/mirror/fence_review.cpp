@@ -6,7 +6,6 @@
 #include <twinsite/mirror/fence.hpp>
 #include <twinsite/mirror/peers.hpp>
 #include <twinsite/mirror/run_state.hpp>
-#include <twinsite/mirror/standing_io.hpp>
 
 #include <fmt/format.h>
 

@@ -2,7 +2,7 @@
 #pragma once
 
 #include <twinsite/arbiter/client.hpp>
-#include <twinsite/block/device_warning.hpp>
+#include <twinsite/block/errors.hpp>
 #include <twinsite/mirror/contact.hpp>
 #include <twinsite/mirror/memory.hpp>
 

@@ -1,7 +1,7 @@
 #include "agents/mirror/link_history.hpp"
 
 #include <twinsite/base/text.hpp>
-#include <twinsite/mirror/state_names.hpp>
+#include <twinsite/mirror/observation.hpp>
 
 #include <algorithm>
 #include <optional>

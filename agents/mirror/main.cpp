@@ -1,8 +1,7 @@
-#include "agents/mirror/description.hpp"
 #include "agents/mirror/mirror_agent.hpp"
+#include "agents/mirror/settings.hpp"
 
 #include <twinsite/block/holders.hpp>
-#include <twinsite/block/unused_mappings.hpp>
 #include <twinsite/log/log.hpp>
 
 #include <fmt/format.h>

@@ -1,9 +1,9 @@
 // The actions of ocf:twinsite:mirror. Each one observes, decides, acts and looks again.
 #pragma once
 
+#include "agents/mirror/attributes.hpp"
 #include "agents/mirror/caretaker.hpp"
 #include "agents/mirror/link_watcher.hpp"
-#include "agents/mirror/promotion_score.hpp"
 #include "agents/mirror/settings.hpp"
 #include "ocf/agent.hpp"
 

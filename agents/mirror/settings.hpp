@@ -3,6 +3,7 @@
 
 #include "agents/mirror/caretaker.hpp"
 #include "ocf/agent.hpp"
+#include "ocf/description.hpp"
 
 #include <twinsite/base/deadline.hpp>
 #include <twinsite/mirror/decision.hpp>
@@ -21,5 +22,7 @@ struct Settings {
 
     static Result<Settings> from(const ocf::Request& request);
 };
+
+const ocf::Description& description();
 
 } // namespace twinsite::mirror

@@ -1,4 +1,4 @@
-#include "agents/vip/description.hpp"
+#include "agents/vip/settings.hpp"
 
 namespace twinsite::vip {
 

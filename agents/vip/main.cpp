@@ -1,5 +1,5 @@
-#include "agents/vip/description.hpp"
 #include "agents/vip/guard.hpp"
+#include "agents/vip/settings.hpp"
 #include "agents/vip/vip_agent.hpp"
 
 #include <twinsite/base/text.hpp>

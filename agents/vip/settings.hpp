@@ -1,6 +1,7 @@
 // The agent's parameters as values, checked without looking at the node.
 #pragma once
 
+#include "ocf/description.hpp"
 #include "ocf/request.hpp"
 
 #include <twinsite/base/result.hpp>
@@ -72,5 +73,7 @@ Result<std::vector<WantedRoute>> parse_routes(std::string_view text);
 
 /// The nic parameter without a label behind a colon.
 std::string nic_name(const ocf::Request& request);
+
+const ocf::Description& description();
 
 } // namespace twinsite::vip

@@ -34,4 +34,81 @@ Status change_resource(const Context& context, std::vector<std::string> argument
         .map([](const std::string&) {});
 }
 
+namespace {
+
+constexpr Milliseconds poll_interval{300};
+
+/// The domain with this UUID, whoever's it is.
+Observation look(const Context& context, const DomainIdentity& identity, const Deadline& deadline) {
+    Observation seen;
+    const auto answer = context.hypervisor.find(identity, soon(context, deadline));
+    if (!answer) {
+        seen.daemon_error = answer.error().message;
+    } else if (*answer) {
+        seen.daemon = Answer::present;
+        seen.domain = **answer;
+    } else {
+        seen.daemon = Answer::absent;
+    }
+    if (seen.daemon == Answer::present && seen.domain.active()) {
+        // The daemon says enough; the process only tells whether it was frozen from outside.
+        if (const auto process = context.processes.glance(identity); process) {
+            seen.process = Answer::present;
+            seen.guest_process = *process;
+        }
+        return seen;
+    }
+    const auto process = context.processes.find(identity);
+    if (process) {
+        seen.process = *process ? Answer::present : Answer::absent;
+        seen.guest_process = process->value_or(hypervisor::GuestProcess{});
+    } else if (process.error().kind != ErrorKind::not_installed) {
+        seen.process_error = process.error().message;
+    }
+    return seen;
+}
+
+} // namespace
+
+Observation observe(const Context& context, const DomainIdentity& identity,
+                    const Deadline& deadline) {
+    Observation seen = look(context, identity, deadline);
+    const bool same_name =
+        seen.daemon == Answer::present && seen.domain.identity.name == identity.name;
+    if (is_active(seen) && !same_name) {
+        if (std::string other = copied_from(context, identity); !other.empty()) {
+            return {.daemon = Answer::absent,
+                    .process = Answer::absent,
+                    .copied_from = std::move(other)};
+        }
+    }
+    return seen;
+}
+
+Result<Definition> running_definition(const Context& context, const DomainIdentity& identity,
+                                      const Deadline& deadline) {
+    return hypervisor::parse_definition(
+        TRY(context.maintenance.live_description(identity, deadline)));
+}
+
+std::string copied_from(const Context& context, const DomainIdentity& identity) {
+    const auto other = context.processes.copied_from(identity, context.request.resource());
+    const auto own =
+        other ? read_definition(context.settings.config) : fail(ErrorKind::not_found, "");
+    // Guest and resource may both have new names: the disks decide.
+    return own && !hypervisor::share_storage(*own, *other) ? other->identity.name : "";
+}
+
+Observation observe_settled(const Context& context, const DomainIdentity& identity,
+                            const Deadline& deadline, bool daemon_too) {
+    Observation seen;
+    poll_until(context.clock, deadline, poll_interval, [&] {
+        // DEADLINE ends the looking again; each look has the time it needs to be answered.
+        seen = observe(context, identity, context.request.deadline);
+        const bool settled = judge(seen).verdict != Verdict::settling;
+        return settled && !(daemon_too && seen.daemon == Answer::silent);
+    });
+    return seen;
+}
+
 } // namespace twinsite::vm

@@ -1,4 +1,4 @@
-#include "agents/vm/description.hpp"
+#include "agents/vm/settings.hpp"
 
 namespace twinsite::vm {
 

@@ -1,6 +1,6 @@
 #include "agents/vm/disk_outage.hpp"
 
-#include "agents/vm/observe.hpp"
+#include "agents/vm/context.hpp"
 #include "agents/vm/storage_watch.hpp"
 
 #include <fmt/format.h>

@@ -2,7 +2,7 @@
 // file does not point, and a start from the file would lose all of that.
 #include "agents/vm/disks.hpp"
 
-#include "agents/vm/observe.hpp"
+#include "agents/vm/context.hpp"
 
 #include <twinsite/base/bounded.hpp>
 #include <twinsite/base/text.hpp>

@@ -1,6 +1,6 @@
 #include "agents/vm/identification.hpp"
 
-#include "agents/vm/observe.hpp"
+#include "agents/vm/context.hpp"
 
 #include <twinsite/log/log.hpp>
 

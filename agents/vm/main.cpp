@@ -1,6 +1,6 @@
 // ocf:twinsite:vm
-#include "agents/vm/description.hpp"
 #include "agents/vm/own_attributes.hpp"
+#include "agents/vm/settings.hpp"
 #include "agents/vm/vm_agent.hpp"
 
 #include <twinsite/hypervisor/libvirt.hpp>

@@ -1,6 +1,6 @@
 #include "agents/vm/saving.hpp"
 
-#include "agents/vm/observe.hpp"
+#include "agents/vm/context.hpp"
 
 #include <twinsite/base/bounded.hpp>
 #include <twinsite/base/file.hpp>

@@ -1,6 +1,7 @@
 // The agent's parameters as values of their own types.
 #pragma once
 
+#include "ocf/description.hpp"
 #include "ocf/request.hpp"
 
 #include <twinsite/base/deadline.hpp>
@@ -67,5 +68,9 @@ std::string memory_uri_for(const Settings& settings, std::string_view node);
 
 /// Whether the scheme of a hypervisor URI is one of libvirt's drivers.
 bool names_driver(std::string_view uri);
+
+// What ocf:twinsite:vm says of itself.
+
+const ocf::Description& description();
 
 } // namespace twinsite::vm

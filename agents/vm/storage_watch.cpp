@@ -1,6 +1,6 @@
 #include "agents/vm/storage_watch.hpp"
 
-#include "agents/vm/observe.hpp"
+#include "agents/vm/context.hpp"
 
 #include <twinsite/base/text.hpp>
 #include <twinsite/log/log.hpp>

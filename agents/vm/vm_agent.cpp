@@ -1,9 +1,9 @@
 #include "agents/vm/vm_agent.hpp"
 
 #include "agents/vm/checks.hpp"
+#include "agents/vm/context.hpp"
 #include "agents/vm/disks.hpp"
 #include "agents/vm/identification.hpp"
-#include "agents/vm/observe.hpp"
 #include "agents/vm/saving.hpp"
 #include "agents/vm/storage_watch.hpp"
 

@@ -4,7 +4,6 @@
 #include "cli/local_node.hpp"
 
 #include <twinsite/backup/blocks.hpp>
-#include <twinsite/base/choice.hpp>
 #include <twinsite/base/file.hpp>
 #include <twinsite/base/text.hpp>
 #include <twinsite/site/disk_move.hpp>

@@ -5,8 +5,8 @@
 #include "cli/local_node.hpp"
 #include "cli/progress.hpp"
 
-#include <twinsite/base/choice.hpp>
 #include <twinsite/base/table.hpp>
+#include <twinsite/base/text.hpp>
 
 #include <fmt/chrono.h>
 #include <fmt/format.h>

@@ -2,7 +2,7 @@
 
 #include "cli/disks/guests.hpp"
 
-#include <twinsite/base/choice.hpp>
+#include <twinsite/base/text.hpp>
 
 #include <fmt/format.h>
 

@@ -2,7 +2,7 @@
 
 #include <twinsite/base/text.hpp>
 #include <twinsite/log/log.hpp>
-#include <twinsite/power/list_name.hpp>
+#include <twinsite/power/outlet.hpp>
 #include <twinsite/power/switching.hpp>
 
 #include <fmt/format.h>

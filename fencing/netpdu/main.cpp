@@ -2,7 +2,6 @@
 #include "agent.hpp"
 #include "fencing/api/documents.hpp"
 #include "fencing/api/input.hpp"
-#include "options.hpp"
 #include "settings.hpp"
 
 #include <twinsite/base/text.hpp>

@@ -1,4 +1,4 @@
-#include "options.hpp"
+#include "settings.hpp"
 
 namespace twinsite::fencing {
 

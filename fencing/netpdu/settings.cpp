@@ -1,7 +1,5 @@
 #include "settings.hpp"
 
-#include "options.hpp"
-
 #include <twinsite/base/file.hpp>
 #include <twinsite/base/text.hpp>
 

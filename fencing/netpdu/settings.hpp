@@ -2,6 +2,7 @@
 #pragma once
 
 #include "fencing/api/input.hpp"
+#include "fencing/api/program.hpp"
 
 #include <twinsite/base/deadline.hpp>
 #include <twinsite/base/result.hpp>
@@ -60,5 +61,9 @@ Result<Settings> settings_of(const Input& input);
 /// Reads the files and runs the scripts that hold secrets. Errors name file or script, never what
 /// is in it.
 Status fetch_secrets(Settings& settings, process::CommandRunner& runner, const Deadline& deadline);
+
+// What fence_netpdu can be told.
+
+const Program& netpdu();
 
 } // namespace twinsite::fencing

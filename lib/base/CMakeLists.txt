@@ -1,1 +1,1 @@
-twinsite_library(base SOURCES choice.cpp csv.cpp data_size.cpp deadline.cpp error.cpp file.cpp handle.cpp markup.cpp opened_library.cpp table.cpp text.cpp)
+twinsite_library(base SOURCES data_size.cpp deadline.cpp error.cpp file.cpp handle.cpp markup.cpp opened_library.cpp table.cpp text.cpp)

@@ -136,4 +136,18 @@ std::vector<std::string> mappings_above(std::string_view number, const fs::path&
     return names;
 }
 
+std::vector<std::string> remove_unused_mappings(std::string_view number,
+                                                process::CommandRunner& runner,
+                                                const Deadline& deadline,
+                                                const std::filesystem::path& root) {
+    std::vector<std::string> removed;
+    for (const std::string& name : mappings_above(number, root)) {
+        // udev has a new one open for a moment.
+        if (runner.run_ok({{"dmsetup", "remove", "--retry", name}, {}, {}}, deadline)) {
+            removed.push_back(name);
+        }
+    }
+    return removed;
+}
+
 } // namespace twinsite::block

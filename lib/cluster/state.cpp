@@ -1,6 +1,6 @@
 #include "lib/cluster/scheduler.hpp"
 
-#include <twinsite/cluster/state.hpp>
+#include <twinsite/cluster/simulation.hpp>
 #include <twinsite/site/cib_values.hpp>
 
 namespace twinsite::cluster {

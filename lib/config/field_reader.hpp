@@ -4,7 +4,6 @@
 
 #include "lib/config/object_reader.hpp"
 #include "lib/config/rules.hpp"
-#include "lib/config/value_checks.hpp"
 
 #include <twinsite/site/topology_fields.hpp>
 

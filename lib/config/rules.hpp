@@ -5,6 +5,9 @@
 
 #include <twinsite/site/topology_fields.hpp>
 
+#include <string>
+#include <string_view>
+
 namespace twinsite::config {
 
 // Between those of one object, which was read into the second argument.
@@ -25,5 +28,13 @@ void check_references(const site::Topology& topology, Problems& problems);
 
 /// What a third copy, a tiebreaker and paths require of the rest of the file.
 void check_members(const site::Topology& topology, Problems& problems);
+
+// What single values must look like.
+
+/// "", or the reason why TEXT has not this FORM.
+std::string wrong_value(site::Form form, std::string_view text);
+
+/// Report WHERE when TEXT is not empty and has not this FORM.
+void require(Problems& problems, const std::string& where, std::string_view text, site::Form form);
 
 } // namespace twinsite::config

@@ -1,6 +1,6 @@
 #include <twinsite/base/file.hpp>
 #include <twinsite/deploy/node_files.hpp>
-#include <twinsite/site/files.hpp>
+#include <twinsite/site/render.hpp>
 
 #include <fmt/format.h>
 

@@ -1,7 +1,7 @@
 #include "lib/deploy/disks.hpp"
 
 #include <twinsite/deploy/plan.hpp>
-#include <twinsite/site/cib.hpp>
+#include <twinsite/site/render.hpp>
 
 #include <fmt/format.h>
 

@@ -1,6 +1,5 @@
 #include "lib/hypervisor/libvirt_connection.hpp"
 
-#include <twinsite/base/one_line.hpp>
 #include <twinsite/base/text.hpp>
 
 #include <fmt/format.h>

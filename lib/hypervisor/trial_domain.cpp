@@ -1,5 +1,7 @@
 #include "lib/hypervisor/trial_domain.hpp"
 
+#include "lib/hypervisor/libvirt_implementation.hpp"
+
 #include <twinsite/base/markup.hpp>
 #include <twinsite/xml/document.hpp>
 
@@ -46,6 +48,26 @@ Result<std::string> trial_domain(const Definition& definition) {
         "type=\"usb\" model=\"none\"/><memballoon model=\"none\"/></devices></domain>",
         escape_markup(definition.type), escape_markup(definition.identity.name),
         domain.child("os").child("type").dump(), devices.child("emulator").dump(), disks);
+}
+
+// Looks at a guest's disks from another host.
+
+Status Libvirt::open_disks_on(const std::string& daemon_uri, const Definition& definition,
+                              const Deadline& deadline) {
+    const auto xml = TRY(trial_domain(definition));
+    return bounded<void>(implementation_->connection.clock(), deadline,
+                         "libvirt (" + daemon_uri + ")", [daemon_uri, xml = xml]() -> Status {
+                             const auto connection = TRY(open_connection(daemon_uri));
+                             // Whatever happens to this process, the daemon takes it away.
+                             const DomainHandle trial(virDomainCreateXML(
+                                 connection.get(), xml.c_str(),
+                                 VIR_DOMAIN_START_PAUSED | VIR_DOMAIN_START_AUTODESTROY));
+                             if (!trial) {
+                                 return fail(last_error("the disks do not open there"));
+                             }
+                             virDomainDestroy(trial.get());
+                             return {};
+                         });
 }
 
 } // namespace twinsite::hypervisor

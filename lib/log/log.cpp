@@ -1,6 +1,6 @@
 #include "lib/log/qb_library.hpp"
 
-#include <twinsite/base/one_line.hpp>
+#include <twinsite/base/text.hpp>
 #include <twinsite/log/log.hpp>
 
 #include <qb/qblog.h>

@@ -1,9 +1,9 @@
 #include <twinsite/base/file.hpp>
 #include <twinsite/base/text.hpp>
 #include <twinsite/mirror/contact.hpp>
+#include <twinsite/mirror/observation.hpp>
 #include <twinsite/mirror/peers.hpp>
 #include <twinsite/mirror/run_state.hpp>
-#include <twinsite/mirror/state_names.hpp>
 
 #include <fmt/format.h>
 

@@ -1,6 +1,4 @@
-#include "lib/mirror/events.hpp"
-#include "lib/mirror/proc_drbd.hpp"
-#include "lib/mirror/status.hpp"
+#include "lib/mirror/reports.hpp"
 
 #include <twinsite/base/file.hpp>
 #include <twinsite/base/text.hpp>

@@ -1,7 +1,7 @@
 #include <twinsite/base/file.hpp>
 #include <twinsite/mirror/memory.hpp>
+#include <twinsite/mirror/observation.hpp>
 #include <twinsite/mirror/run_state.hpp>
-#include <twinsite/mirror/state_names.hpp>
 
 #include <fmt/format.h>
 

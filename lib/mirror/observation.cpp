@@ -1,5 +1,8 @@
 #include <twinsite/mirror/observation.hpp>
 
+#include <algorithm>
+#include <array>
+
 namespace twinsite::mirror {
 
 // The kernel's own words, because an admin finds those in drbdadm, in the logs and on the web.
@@ -86,6 +89,90 @@ std::string_view to_string(Replication replication) {
         return "unknown";
     }
     return "unknown";
+}
+
+namespace {
+
+template <typename T>
+struct Name {
+    std::string_view text;
+    T value;
+};
+// clang 14 deduces no aggregates.
+template <typename T>
+Name(const char*, T) -> Name<T>;
+
+constexpr std::array disks{
+    Name{"Diskless", Disk::diskless},       Name{"Attaching", Disk::attaching},
+    Name{"Detaching", Disk::detaching},     Name{"Failed", Disk::failed},
+    Name{"Negotiating", Disk::negotiating}, Name{"Inconsistent", Disk::inconsistent},
+    Name{"Outdated", Disk::outdated},       Name{"DUnknown", Disk::unknown},
+    Name{"Consistent", Disk::consistent},   Name{"UpToDate", Disk::up_to_date},
+};
+
+constexpr std::array connections{
+    Name{"StandAlone", Connection::stand_alone},
+    Name{"Disconnecting", Connection::disconnecting},
+    Name{"Unconnected", Connection::unconnected},
+    Name{"Timeout", Connection::timeout},
+    Name{"BrokenPipe", Connection::broken_pipe},
+    Name{"NetworkFailure", Connection::network_failure},
+    Name{"ProtocolError", Connection::protocol_error},
+    Name{"TearDown", Connection::tear_down},
+    Name{"Connecting", Connection::connecting},
+    Name{"WFConnection", Connection::connecting},
+    Name{"WFReportParams", Connection::connecting},
+    Name{"Connected", Connection::connected},
+};
+
+constexpr std::array replications{
+    Name{"Off", Replication::off},
+    Name{"Established", Replication::established},
+    Name{"StartingSyncS", Replication::negotiating},
+    Name{"StartingSyncT", Replication::negotiating},
+    Name{"WFBitMapS", Replication::negotiating},
+    Name{"WFBitMapT", Replication::negotiating},
+    Name{"WFSyncUUID", Replication::negotiating},
+    Name{"SyncSource", Replication::sync_source},
+    Name{"PausedSyncS", Replication::sync_source},
+    Name{"Ahead", Replication::sync_source},
+    Name{"SyncTarget", Replication::sync_target},
+    Name{"PausedSyncT", Replication::sync_target},
+    Name{"Behind", Replication::sync_target},
+    Name{"VerifyS", Replication::verify},
+    Name{"VerifyT", Replication::verify},
+};
+
+constexpr std::array roles{Name{"Primary", Role::primary}, Name{"Secondary", Role::secondary},
+                           Name{"Unknown", Role::unknown}};
+
+template <typename Table, typename T>
+T find(const Table& table, std::string_view text, T otherwise) {
+    const auto found = std::find_if(table.begin(), table.end(),
+                                    [&](const auto& name) { return name.text == text; });
+    return found == table.end() ? otherwise : found->value;
+}
+
+} // namespace
+
+Role role_of(std::string_view name) {
+    return find(roles, name, Role::unknown);
+}
+
+Disk disk_of(std::string_view name) {
+    return find(disks, name, Disk::failed);
+}
+
+Disk peer_disk_of(std::string_view name) {
+    return find(disks, name, Disk::unknown);
+}
+
+Connection connection_of(std::string_view name) {
+    return find(connections, name, Connection::protocol_error);
+}
+
+Replication replication_of(std::string_view name) {
+    return find(replications, name, Replication::other);
 }
 
 } // namespace twinsite::mirror

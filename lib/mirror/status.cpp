@@ -1,7 +1,7 @@
-#include "lib/mirror/status.hpp"
+#include "lib/mirror/reports.hpp"
 
 #include <twinsite/base/text.hpp>
-#include <twinsite/mirror/state_names.hpp>
+#include <twinsite/mirror/observation.hpp>
 
 #include <fmt/format.h>
 

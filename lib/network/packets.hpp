@@ -1,8 +1,7 @@
 // ARP and neighbour discovery packets, without the link header: bytes to values and back.
 #pragma once
 
-#include <twinsite/network/ip_address.hpp>
-#include <twinsite/network/link_address.hpp>
+#include <twinsite/network/address.hpp>
 
 #include <cstdint>
 #include <optional>

@@ -11,16 +11,16 @@ twinsite_library(
           json_reader.cpp
           model.cpp
           model_files.cpp
-          list_name.cpp
+
           net_snmp.cpp
-          net_snmp_errors.cpp
+
           net_snmp_library.cpp
           net_snmp_session.cpp
           oid.cpp
-          oid_pattern.cpp
+
           outlet.cpp
           plugs.cpp
-          snmp.cpp
+
           snmp_client.cpp
           snmp_device.cpp
           snmp_model.cpp

@@ -5,6 +5,7 @@
 #include "net_snmp.hpp"
 
 #include <twinsite/base/deadline.hpp>
+#include <twinsite/power/snmp.hpp>
 
 #include <deque>
 #include <functional>
@@ -64,5 +65,16 @@ private:
     std::deque<Copy> copies_; ///< outlive the session, which points to them
     std::unique_ptr<void, CloseSession> session_;
 };
+
+// What net-snmp and the device complain of, in our words. Private to lib/power.
+
+/// What went wrong between us and the device, as opposed to what it answered.
+Error session_error(int number, const std::string& device);
+
+/// What the device answered to a set it did not perform.
+Error set_error(long status, const VarBind& binding);
+
+/// An SNMP error status by its name.
+std::string status_name(long status);
 
 } // namespace twinsite::power::net_snmp

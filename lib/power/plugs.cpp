@@ -1,5 +1,5 @@
 #include <twinsite/base/text.hpp>
-#include <twinsite/power/list_name.hpp>
+#include <twinsite/power/outlet.hpp>
 #include <twinsite/power/switching.hpp>
 
 #include <fmt/format.h>

@@ -1,6 +1,6 @@
 #include "lib/process/spawn.hpp"
 
-#include <twinsite/process/hand_over.hpp>
+#include <twinsite/process/command.hpp>
 
 #include <fcntl.h>
 #include <fmt/format.h>

@@ -17,7 +17,7 @@ twinsite_library(
           lio/system.cpp
           tgt/accounts.cpp
           tgt/builder.cpp
-          tgt/listing.cpp tgt/marks.cpp
+          tgt/listing.cpp
           tgt/socket.cpp
           tgt/tgt.cpp
           tgt/wire.cpp

@@ -6,6 +6,7 @@
 #include <twinsite/witness/witness.hpp>
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -24,5 +25,11 @@ Result<std::int64_t> read_lease(const std::string& body);
 
 /// "" where it is not etcd's.
 std::string read_refusal(std::string_view body);
+
+// RFC 4648, as etcd's JSON has keys and values.
+
+std::string to_base64(std::string_view bytes);
+/// Nothing for a text that is not base64.
+std::optional<std::string> from_base64(std::string_view text);
 
 } // namespace twinsite::witness

@@ -1,8 +1,6 @@
 // What DRBD's tools and the kernel print about a mirror, and what its peer makes them print.
 #include "agents/mirror/link_history.hpp"
-#include "lib/mirror/events.hpp"
-#include "lib/mirror/proc_drbd.hpp"
-#include "lib/mirror/status.hpp"
+#include "lib/mirror/reports.hpp"
 #include "tests/fuzz/input.hpp"
 
 #include <twinsite/mirror/decision.hpp>

@@ -1,12 +1,8 @@
 // A resource's parameters, as whoever may write the cluster's configuration gives them. The first
 // line chooses agent and action; every other one is NAME=VALUE.
-#include "agents/iscsi-target/description.hpp"
 #include "agents/iscsi-target/settings.hpp"
-#include "agents/mirror/description.hpp"
 #include "agents/mirror/settings.hpp"
-#include "agents/vip/description.hpp"
 #include "agents/vip/settings.hpp"
-#include "agents/vm/description.hpp"
 #include "agents/vm/settings.hpp"
 #include "ocf/request.hpp"
 #include "tests/fuzz/input.hpp"

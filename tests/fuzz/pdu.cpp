@@ -2,8 +2,8 @@
 #include "tests/fuzz/input.hpp"
 
 #include <twinsite/power/http_model.hpp>
-#include <twinsite/power/list_name.hpp>
 #include <twinsite/power/model.hpp>
+#include <twinsite/power/outlet.hpp>
 #include <twinsite/power/snmp_model.hpp>
 
 #include <algorithm>

@@ -3,8 +3,7 @@
 
 #include <twinsite/config/topology_file.hpp>
 #include <twinsite/site/check.hpp>
-#include <twinsite/site/cib.hpp>
-#include <twinsite/site/files.hpp>
+#include <twinsite/site/render.hpp>
 
 using namespace twinsite;
 

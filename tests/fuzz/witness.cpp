@@ -1,5 +1,4 @@
 // What a witness answers that somebody else has written to, and what stands at an arbiter's socket.
-#include "lib/witness/base64.hpp"
 #include "lib/witness/messages.hpp"
 #include "tests/fuzz/input.hpp"
 

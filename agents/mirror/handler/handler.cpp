@@ -8,9 +8,9 @@
 #include <twinsite/base/text.hpp>
 #include <twinsite/log/log.hpp>
 #include <twinsite/mirror/accepted_loss.hpp>
+#include <twinsite/mirror/fence.hpp>
 #include <twinsite/mirror/node_attribute.hpp>
 #include <twinsite/mirror/run_state.hpp>
-#include <twinsite/mirror/standing_io.hpp>
 
 #include <fmt/format.h>
 

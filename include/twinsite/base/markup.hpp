@@ -1,10 +1,13 @@
-// Text for XML and HTML.
+// Text that other programs read.
 #pragma once
 
 #include <string>
 #include <string_view>
+#include <vector>
 
 namespace twinsite {
+
+// Text for XML and HTML.
 
 /// TEXT with & < > " as entities: good for content and for double-quoted attributes.
 [[nodiscard]] std::string escape_markup(std::string_view text);
@@ -12,5 +15,11 @@ namespace twinsite {
 /// The same, appended to OUT; with line ends and tabs as references too, which a parser would
 /// otherwise turn into blanks in an attribute (XML 1.0, 3.3.3).
 void append_escaped_attribute(std::string& out, std::string_view text);
+
+// Tables for spreadsheets.
+
+/// CELLS as a line of a CSV file, with its end (RFC 4180). A spreadsheet would carry out a text
+/// that begins like a formula: such a text gets an apostrophe in front.
+[[nodiscard]] std::string csv_line(const std::vector<std::string>& cells);
 
 } // namespace twinsite

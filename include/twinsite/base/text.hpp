@@ -3,6 +3,7 @@
 
 #include <twinsite/base/result.hpp>
 
+#include <cstddef>
 #include <cstdint>
 #include <span>
 #include <string>
@@ -38,5 +39,19 @@ Result<bool> parse_boolean(std::string_view text);
 
 /// The candidate with the smallest edit distance, or "" when none is near.
 [[nodiscard]] std::string nearest(std::string_view word, std::span<const std::string> candidates);
+
+// The last stop of a sentence before a log, a terminal or the cluster.
+
+/// TEXT, parts of which may be a guest's, a peer's or a user's, as one line of valid UTF-8: ends of
+/// lines and tabs become blanks; control characters, what changes the direction of writing, and
+/// bytes that are no character become '?'. At most LIMIT bytes, whole characters only.
+[[nodiscard]] std::string one_line(std::string_view text, std::size_t limit = 4096);
+
+// What to say when a name is none of those there are.
+
+/// `there is no site "rz3"; did you mean "rz2"?`, or with the names there are when none is near
+/// and they are few. WHAT is "site", "LUN" ...; NAME is made printable.
+[[nodiscard]] std::string no_such(std::string_view what, std::string_view name,
+                                  std::span<const std::string> known);
 
 } // namespace twinsite

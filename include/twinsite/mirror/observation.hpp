@@ -101,4 +101,13 @@ std::string_view to_string(Disk disk);
 std::string_view to_string(Connection connection);
 std::string_view to_string(Replication replication);
 
+// What the kernel calls its states, in every report of DRBD.
+
+// A name this version does not know becomes the worst state of its kind.
+Role role_of(std::string_view name);
+Disk disk_of(std::string_view name);      ///< unknown name: failed
+Disk peer_disk_of(std::string_view name); ///< unknown name: DUnknown
+Connection connection_of(std::string_view name);
+Replication replication_of(std::string_view name);
+
 } // namespace twinsite::mirror

@@ -2,8 +2,7 @@
 #pragma once
 
 #include <twinsite/base/result.hpp>
-#include <twinsite/network/ip_address.hpp>
-#include <twinsite/network/link_address.hpp>
+#include <twinsite/network/address.hpp>
 
 #include <sys/types.h>
 

@@ -4,8 +4,7 @@
 
 #include <twinsite/base/deadline.hpp>
 #include <twinsite/base/result.hpp>
-#include <twinsite/network/ip_address.hpp>
-#include <twinsite/network/link_address.hpp>
+#include <twinsite/network/address.hpp>
 #include <twinsite/network/network.hpp>
 
 #include <memory>

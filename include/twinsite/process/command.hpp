@@ -2,6 +2,7 @@
 #pragma once
 
 #include <twinsite/base/deadline.hpp>
+#include <twinsite/base/error.hpp>
 #include <twinsite/base/result.hpp>
 
 #include <functional>
@@ -54,5 +55,10 @@ class SystemCommandRunner final : public CommandRunner {
 public:
     Result<Output> run(const Command& command, const Deadline& deadline) override;
 };
+
+// For a command that another program carries out: terminal, signals and exit code become its.
+
+/// execv(3); ARGV begins with a path. Returns only when that fails, with the error of errno.
+Error hand_over_to(const std::vector<std::string>& argv);
 
 } // namespace twinsite::process

@@ -1,6 +1,7 @@
 // Something an admin should know: what is wrong, where, and what to do.
 #pragma once
 
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -20,5 +21,28 @@ struct Finding {
 
 /// Errors first, then warnings, then notices; otherwise the order they were found in.
 void sort_findings(std::vector<Finding>& findings);
+
+// What each finding code means, for people who met one and for the page of the docs.
+
+enum class FindingSource {
+    file,     ///< the topology file and the files it names: `twinsite check`
+    cluster,  ///< a running cluster: `twinsite check --live` and `status`
+    imported, ///< `twinsite import`
+};
+std::string_view to_string(FindingSource source);
+
+struct FindingKind {
+    std::string_view code; ///< stable: codes are added, never renamed
+    FindingSource source;
+    std::string_view title;  ///< a few words, without a full stop
+    std::string_view cause;  ///< what is wrong, and what it would lead to
+    std::string_view remedy; ///< what to do
+};
+
+/// Every code there is, in the order of docs/admin/findings.md.
+std::span<const FindingKind> finding_kinds();
+
+/// nullptr when there is no such code.
+const FindingKind* finding_kind(std::string_view code);
 
 } // namespace twinsite::site

@@ -10,7 +10,7 @@
 
 namespace twinsite::site {
 
-/// What a string must look like, see lib/config/value_checks.hpp.
+/// What a string must look like, see lib/config/rules.hpp.
 enum class Form {
     text,
     reference, ///< the name of something else in the file

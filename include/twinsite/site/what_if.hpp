@@ -3,6 +3,7 @@
 #pragma once
 
 #include <twinsite/base/result.hpp>
+#include <twinsite/site/state.hpp>
 #include <twinsite/site/topology.hpp>
 
 #include <set>
@@ -85,5 +86,19 @@ bool has_quorum(const Topology& topology, const Failure& failure, std::string_vi
 
 /// LUNs that would be written in two parts of the cluster at once. Must be empty, always.
 std::vector<std::string> written_on_both_sides(const Topology& topology, const Outcome& outcome);
+
+// What is left when Pacemaker has answered an event.
+
+/// The VMs of TOPOLOGY that run in BEFORE, and nowhere once the nodes DEAD have died and MOVEMENTS
+/// were made.
+std::vector<std::string> vms_down(const Topology& topology, const ClusterState& before,
+                                  const std::vector<Movement>& movements,
+                                  const std::vector<std::string>& dead);
+
+/// The VMs that go on running then while a LUN of theirs, which is served now, is promoted nowhere:
+/// their I/O stands still. Nothing is said of converged LUNs.
+std::vector<std::string> vms_waiting(const Topology& topology, const ClusterState& before,
+                                     const std::vector<Movement>& movements,
+                                     const std::vector<std::string>& dead);
 
 } // namespace twinsite::site

@@ -1,5 +1,5 @@
 #include <twinsite/base/text.hpp>
-#include <twinsite/site/difference.hpp>
+#include <twinsite/site/change.hpp>
 
 #include <fmt/format.h>
 

@@ -1,7 +1,6 @@
 #include "lib/site/change/ownership.hpp"
 #include "lib/site/model/scores.hpp"
 
-#include <twinsite/base/choice.hpp>
 #include <twinsite/base/copy_scores.hpp>
 #include <twinsite/base/text.hpp>
 #include <twinsite/site/drain.hpp>

@@ -1,6 +1,5 @@
-#include <twinsite/base/choice.hpp>
 #include <twinsite/base/text.hpp>
-#include <twinsite/site/check_waiting.hpp>
+#include <twinsite/site/check.hpp>
 #include <twinsite/site/go_live.hpp>
 #include <twinsite/site/ids.hpp>
 #include <twinsite/site/site_map.hpp>

@@ -1,10 +1,9 @@
 #include "lib/site/change/ownership.hpp"
-#include "lib/site/model/cib_schema.hpp"
-#include "lib/site/model/option_names.hpp"
+#include "lib/site/model/pacemaker_syntax.hpp"
 #include "lib/site/model/stated_names.hpp"
 
+#include <twinsite/site/change.hpp>
 #include <twinsite/site/ids.hpp>
-#include <twinsite/site/merge.hpp>
 
 #include <fmt/format.h>
 

@@ -1,4 +1,4 @@
-#include <twinsite/base/choice.hpp>
+#include <twinsite/base/text.hpp>
 #include <twinsite/site/move.hpp>
 
 #include <fmt/format.h>

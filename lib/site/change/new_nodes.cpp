@@ -1,4 +1,3 @@
-#include <twinsite/base/choice.hpp>
 #include <twinsite/base/text.hpp>
 #include <twinsite/site/addition.hpp>
 

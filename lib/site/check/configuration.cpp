@@ -1,8 +1,7 @@
 #include "lib/site/check/constraints.hpp"
-#include "lib/site/model/constraint_syntax.hpp"
 #include "lib/site/model/fence_devices.hpp"
 #include "lib/site/model/isolation_options.hpp"
-#include "lib/site/model/option_names.hpp"
+#include "lib/site/model/pacemaker_syntax.hpp"
 #include "lib/site/model/scores.hpp"
 
 #include <twinsite/base/text.hpp>

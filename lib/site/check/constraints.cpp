@@ -1,7 +1,7 @@
 #include "lib/site/check/constraints.hpp"
 
-#include "lib/site/model/constraint_syntax.hpp"
 #include "lib/site/model/our_resources.hpp"
+#include "lib/site/model/pacemaker_syntax.hpp"
 #include "lib/site/model/scores.hpp"
 
 #include <twinsite/base/copy_scores.hpp>

@@ -1,5 +1,5 @@
 #include <twinsite/base/text.hpp>
-#include <twinsite/site/check_corosync.hpp>
+#include <twinsite/site/check.hpp>
 #include <twinsite/site/corosync_text.hpp>
 #include <twinsite/site/times.hpp>
 

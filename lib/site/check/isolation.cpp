@@ -1,7 +1,6 @@
 // What an isolation policy needs while the cluster runs: votes, watchdogs, and DRBD's bans.
-#include <twinsite/site/check_corosync.hpp>
+#include <twinsite/site/check.hpp>
 #include <twinsite/site/check_live.hpp>
-#include <twinsite/site/check_quorum.hpp>
 #include <twinsite/site/ids.hpp>
 #include <twinsite/site/site_map.hpp>
 #include <twinsite/site/times.hpp>

@@ -1,6 +1,6 @@
 #include "lib/site/check/power.hpp"
 
-#include "lib/site/model/bmc.hpp"
+#include "lib/site/model/fence_devices.hpp"
 
 #include <arpa/inet.h>
 #include <fmt/format.h>

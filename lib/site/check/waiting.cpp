@@ -1,7 +1,7 @@
-#include "lib/site/model/bmc.hpp"
+#include "lib/site/model/fence_devices.hpp"
 
 #include <twinsite/base/text.hpp>
-#include <twinsite/site/check_waiting.hpp>
+#include <twinsite/site/check.hpp>
 #include <twinsite/site/ids.hpp>
 #include <twinsite/site/site_map.hpp>
 

@@ -1,6 +1,6 @@
 #include "lib/site/importing/agent_parameters.hpp"
 
-#include "lib/site/importing/bmcs.hpp"
+#include "lib/site/importing/fence_agents.hpp"
 
 #include <twinsite/base/text.hpp>
 

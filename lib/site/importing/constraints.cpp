@@ -1,7 +1,6 @@
 // Location constraints in the forms that admins and tools write, flattened to preferences.
 #include "lib/site/importing/bonds.hpp"
-#include "lib/site/importing/node_rules.hpp"
-#include "lib/site/importing/resource_pattern.hpp"
+#include "lib/site/importing/locations.hpp"
 #include "lib/site/importing/working.hpp"
 
 #include <twinsite/base/text.hpp>

@@ -4,7 +4,7 @@
 
 #include <twinsite/base/text.hpp>
 #include <twinsite/site/corosync_text.hpp>
-#include <twinsite/site/files.hpp>
+#include <twinsite/site/render.hpp>
 
 #include <fmt/format.h>
 

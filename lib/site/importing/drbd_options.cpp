@@ -3,7 +3,7 @@
 #include "lib/site/importing/lun_parts.hpp"
 
 #include <twinsite/base/text.hpp>
-#include <twinsite/site/files.hpp>
+#include <twinsite/site/render.hpp>
 
 #include <fmt/format.h>
 

@@ -1,4 +1,4 @@
-#include "lib/site/importing/exported_units.hpp"
+#include "lib/site/importing/lun_parts.hpp"
 
 #include <twinsite/base/text.hpp>
 

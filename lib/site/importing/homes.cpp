@@ -1,5 +1,5 @@
 // Homes and hosts, from whatever draws a resource to a node or a site.
-#include "lib/site/importing/site_scores.hpp"
+#include "lib/site/importing/locations.hpp"
 #include "lib/site/importing/working.hpp"
 #include "lib/site/model/spread.hpp"
 

@@ -1,7 +1,6 @@
 #include "lib/site/importing/last_places.hpp"
 #include "lib/site/importing/working.hpp"
-#include "lib/site/model/cib_schema.hpp"
-#include "lib/site/model/option_names.hpp"
+#include "lib/site/model/pacemaker_syntax.hpp"
 
 #include <twinsite/base/text.hpp>
 

@@ -1,7 +1,7 @@
 // What nobody placed, and what of the placed is lost; the same cause in the same words, so that a
 // reader sees it once.
 #include "lib/site/importing/agent_parameters.hpp"
-#include "lib/site/importing/exported_units.hpp"
+#include "lib/site/importing/lun_parts.hpp"
 #include "lib/site/importing/working.hpp"
 
 #include <twinsite/base/text.hpp>

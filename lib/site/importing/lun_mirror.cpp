@@ -1,5 +1,4 @@
 // The mirror of a LUN, from its agent's parameters and DRBD's files.
-#include "lib/site/importing/exported_units.hpp"
 #include "lib/site/importing/lun_parts.hpp"
 
 #include <twinsite/base/text.hpp>

@@ -1,5 +1,4 @@
 // The target and the address of a LUN.
-#include "lib/site/importing/exported_units.hpp"
 #include "lib/site/importing/lun_parts.hpp"
 
 #include <twinsite/base/text.hpp>

@@ -1,7 +1,5 @@
 // LUNs: a DRBD clone and the target, logical unit and address that are bound to it.
-#include "lib/site/importing/exported_units.hpp"
 #include "lib/site/importing/lun_parts.hpp"
-#include "lib/site/importing/storage_families.hpp"
 #include "lib/site/importing/working.hpp"
 
 #include <twinsite/base/text.hpp>

@@ -1,4 +1,4 @@
-#include "lib/site/importing/other_storage.hpp"
+#include "lib/site/importing/lun_parts.hpp"
 
 #include <cstddef>
 #include <string_view>

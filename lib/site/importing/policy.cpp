@@ -1,7 +1,7 @@
 // The policy behind properties, scores and windows.
-#include "lib/site/importing/site_scores.hpp"
+#include "lib/site/importing/locations.hpp"
 #include "lib/site/importing/working.hpp"
-#include "lib/site/model/option_names.hpp"
+#include "lib/site/model/pacemaker_syntax.hpp"
 
 #include <twinsite/base/text.hpp>
 

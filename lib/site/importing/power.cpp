@@ -1,7 +1,6 @@
 // Outlets and PDUs from fence devices.
-#include "lib/site/importing/bmcs.hpp"
+#include "lib/site/importing/fence_agents.hpp"
 #include "lib/site/importing/pacemaker_time.hpp"
-#include "lib/site/importing/power_agents.hpp"
 #include "lib/site/importing/working.hpp"
 
 #include <twinsite/base/text.hpp>

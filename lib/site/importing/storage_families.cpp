@@ -1,6 +1,3 @@
-#include "lib/site/importing/storage_families.hpp"
-
-#include "lib/site/importing/exported_units.hpp"
 #include "lib/site/importing/lun_parts.hpp"
 
 #include <twinsite/base/text.hpp>

@@ -1,5 +1,5 @@
 // VMs: their parameters, the LUNs they are bound to, what starts before them.
-#include "lib/site/importing/other_storage.hpp"
+#include "lib/site/importing/lun_parts.hpp"
 #include "lib/site/importing/working.hpp"
 
 #include <twinsite/base/text.hpp>

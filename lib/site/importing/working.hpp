@@ -2,9 +2,9 @@
 #pragma once
 
 #include "lib/site/importing/drbd_resource.hpp"
-#include "lib/site/model/constraint_syntax.hpp"
 #include "lib/site/model/failback_window.hpp"
 #include "lib/site/model/inventory.hpp"
+#include "lib/site/model/pacemaker_syntax.hpp"
 
 #include <twinsite/site/import.hpp>
 

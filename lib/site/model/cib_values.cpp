@@ -1,4 +1,4 @@
-#include "lib/site/model/option_names.hpp"
+#include "lib/site/model/pacemaker_syntax.hpp"
 #include "lib/site/model/references.hpp"
 
 #include <twinsite/site/cib_values.hpp>

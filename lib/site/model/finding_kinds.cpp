@@ -1,5 +1,5 @@
 // The catalogue of findings: `twinsite explain` and docs/admin/findings.md are made from it.
-#include <twinsite/site/finding_kinds.hpp>
+#include <twinsite/site/finding.hpp>
 
 #include <algorithm>
 #include <array>

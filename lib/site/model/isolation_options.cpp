@@ -1,6 +1,6 @@
 #include "lib/site/model/isolation_options.hpp"
 
-#include "lib/site/model/option_names.hpp"
+#include "lib/site/model/pacemaker_syntax.hpp"
 
 #include <twinsite/base/text.hpp>
 #include <twinsite/site/times.hpp>

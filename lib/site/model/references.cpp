@@ -1,6 +1,6 @@
 #include "lib/site/model/references.hpp"
 
-#include "lib/site/model/constraint_syntax.hpp"
+#include "lib/site/model/pacemaker_syntax.hpp"
 
 #include <algorithm>
 #include <vector>

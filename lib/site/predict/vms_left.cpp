@@ -1,5 +1,5 @@
 #include <twinsite/site/ids.hpp>
-#include <twinsite/site/vms_left.hpp>
+#include <twinsite/site/what_if.hpp>
 
 #include <algorithm>
 #include <set>

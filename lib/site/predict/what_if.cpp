@@ -1,4 +1,4 @@
-#include "lib/site/model/bmc.hpp"
+#include "lib/site/model/fence_devices.hpp"
 #include "lib/site/model/reach.hpp"
 #include "lib/site/predict/partitions.hpp"
 #include "lib/site/predict/vm_placement.hpp"

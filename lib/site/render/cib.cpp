@@ -1,9 +1,9 @@
-#include "lib/site/model/option_names.hpp"
+#include "lib/site/model/pacemaker_syntax.hpp"
 #include "lib/site/render/cib_builder.hpp"
 #include "lib/site/render/cib_parts.hpp"
 
-#include <twinsite/site/cib.hpp>
 #include <twinsite/site/ids.hpp>
+#include <twinsite/site/render.hpp>
 #include <twinsite/site/times.hpp>
 
 #include <fmt/format.h>

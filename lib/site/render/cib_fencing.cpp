@@ -1,4 +1,3 @@
-#include "lib/site/model/bmc.hpp"
 #include "lib/site/model/fence_devices.hpp"
 #include "lib/site/render/cib_builder.hpp"
 #include "lib/site/render/cib_parts.hpp"

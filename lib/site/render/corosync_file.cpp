@@ -1,4 +1,4 @@
-#include <twinsite/site/files.hpp>
+#include <twinsite/site/render.hpp>
 #include <twinsite/site/times.hpp>
 
 #include <fmt/format.h>

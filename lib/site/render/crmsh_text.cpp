@@ -1,6 +1,6 @@
 #include "lib/site/model/quoting.hpp"
 
-#include <twinsite/site/shell_forms.hpp>
+#include <twinsite/site/render.hpp>
 
 #include <fmt/format.h>
 

@@ -1,7 +1,7 @@
 #include "lib/site/model/isolation_options.hpp"
 
 #include <twinsite/base/text.hpp>
-#include <twinsite/site/files.hpp>
+#include <twinsite/site/render.hpp>
 #include <twinsite/site/times.hpp>
 
 #include <fmt/format.h>

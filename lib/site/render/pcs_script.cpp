@@ -1,7 +1,7 @@
 #include "lib/site/model/quoting.hpp"
 
 #include <twinsite/base/text.hpp>
-#include <twinsite/site/shell_forms.hpp>
+#include <twinsite/site/render.hpp>
 
 #include <fmt/format.h>
 

@@ -1,5 +1,5 @@
 // The list of VMs as columns, and for a spreadsheet.
-#include <twinsite/base/csv.hpp>
+#include <twinsite/base/markup.hpp>
 #include <twinsite/base/table.hpp>
 #include <twinsite/base/text.hpp>
 #include <twinsite/site/vm_list.hpp>

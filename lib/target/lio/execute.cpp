@@ -1,4 +1,4 @@
-#include "lib/target/lio/execute.hpp"
+#include "lib/target/lio/plan.hpp"
 
 #include <twinsite/base/text.hpp>
 #include <twinsite/log/log.hpp>

@@ -1,4 +1,3 @@
-#include "lib/target/lio/execute.hpp"
 #include "lib/target/lio/inventory.hpp"
 #include "lib/target/lio/layout.hpp"
 #include "lib/target/lio/observation.hpp"

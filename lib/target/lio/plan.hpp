@@ -5,6 +5,8 @@
 #include "lib/target/backings.hpp"
 #include "lib/target/lio/inventory.hpp"
 
+#include <twinsite/base/deadline.hpp>
+#include <twinsite/target/engine.hpp>
 #include <twinsite/target/lio.hpp>
 
 #include <cstdint>
@@ -47,5 +49,16 @@ std::vector<Step> leaving_steps(const Inventory& inventory, std::uint64_t lun);
 /// A session that was closing already is not waited for by the kernel, and it dies of a portal
 /// group that is gone before it (iscsit_release_sessions_for_tpg, transport_free_session).
 std::vector<Step> removal_steps(const Inventory& inventory);
+
+// Performs planned steps on the tree.
+
+/// Stops at the first failure.
+Status build(ConfigTree& tree, const std::vector<Step>& steps, const Progress& progress,
+             const TimeLimit& limit);
+
+/// Goes on after failures, so that as little as possible stays; the first failure is the result.
+/// What is gone already is fine.
+Status remove(ConfigTree& tree, const std::vector<Step>& steps, const Progress& progress,
+              const TimeLimit& limit);
 
 } // namespace twinsite::target::lio

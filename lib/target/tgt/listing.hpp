@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <filesystem>
 #include <functional>
 #include <optional>
 #include <string>
@@ -47,5 +48,15 @@ std::optional<ListedTarget> parse_marked_target(std::string_view text, std::int6
 
 /// The answer to show --mode portal: ADDRESS:PORT each.
 std::vector<std::string> parse_portals_listing(std::string_view text);
+
+// Initiators write into tgt's answers: it prints the names that they give themselves as they are,
+// line ends too. What is ours there bears a mark that only this node knows, and those who may log
+// in to that target.
+
+/// The mark of this node's target IQN; "" when this node has made none since it booted.
+std::string mark_of(const std::filesystem::path& folder, std::string_view iqn);
+
+/// The same, and from now on this node has marks. "" when they cannot be kept.
+std::string make_mark(const std::filesystem::path& folder, std::string_view iqn);
 
 } // namespace twinsite::target::tgt

@@ -1,7 +1,6 @@
 #include "lib/target/backings.hpp"
 #include "lib/target/tgt/builder.hpp"
 #include "lib/target/tgt/listing.hpp"
-#include "lib/target/tgt/marks.hpp"
 
 #include <twinsite/log/log.hpp>
 #include <twinsite/target/identity.hpp>

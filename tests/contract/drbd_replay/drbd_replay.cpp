@@ -7,7 +7,7 @@
 //   drbd-replay stream FILE     events2 tells these events, at their recorded times
 //
 // What needs no kernel goes to the real drbdadm, which also calls the handlers.
-#include "lib/mirror/status.hpp"
+#include "lib/mirror/reports.hpp"
 
 #include <twinsite/base/file.hpp>
 #include <twinsite/base/text.hpp>

@@ -2,7 +2,7 @@
 #include "tests/support/rooted_test.hpp"
 #include "tests/support/topologies.hpp"
 
-#include <twinsite/site/files.hpp>
+#include <twinsite/site/render.hpp>
 
 #include <fmt/format.h>
 #include <gmock/gmock.h>

@@ -1,7 +1,7 @@
 // What crm_simulate of each Pacemaker prints of one CIB, in which much goes on at once.
 #include <twinsite/base/file.hpp>
 #include <twinsite/cluster/configuration.hpp>
-#include <twinsite/cluster/state.hpp>
+#include <twinsite/cluster/simulation.hpp>
 
 #include <gtest/gtest.h>
 

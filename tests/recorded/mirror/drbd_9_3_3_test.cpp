@@ -1,12 +1,11 @@
 // States of a real DRBD 9.3.3, two and three nodes: what the agent would make of each.
 #include "agents/mirror/link_history.hpp"
-#include "lib/mirror/status.hpp"
+#include "lib/mirror/reports.hpp"
 
 #include <twinsite/base/file.hpp>
 #include <twinsite/base/text.hpp>
 #include <twinsite/mirror/decision.hpp>
 #include <twinsite/mirror/fence.hpp>
-#include <twinsite/mirror/standing_io.hpp>
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

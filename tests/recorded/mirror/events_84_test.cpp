@@ -1,5 +1,5 @@
 // Real answers of `drbdsetup events2 --now --statistics red` (drbd-utils 9.22, kernel 8.4.11).
-#include "lib/mirror/events.hpp"
+#include "lib/mirror/reports.hpp"
 
 #include <twinsite/base/file.hpp>
 #include <twinsite/mirror/decision.hpp>

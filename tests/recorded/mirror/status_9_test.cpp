@@ -1,6 +1,6 @@
 // Answers of DRBD 9's `drbdsetup status --json`, as published with bug reports and exporters (names
 // and addresses changed). No DRBD 9 was at hand: this shows that they are understood, not more.
-#include "lib/mirror/status.hpp"
+#include "lib/mirror/reports.hpp"
 
 #include <twinsite/base/file.hpp>
 #include <twinsite/mirror/decision.hpp>

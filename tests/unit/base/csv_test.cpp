@@ -1,4 +1,4 @@
-#include <twinsite/base/csv.hpp>
+#include <twinsite/base/markup.hpp>
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,3 @@
-#include <twinsite/base/one_line.hpp>
 #include <twinsite/base/text.hpp>
 
 #include <gtest/gtest.h>

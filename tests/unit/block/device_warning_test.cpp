@@ -1,6 +1,6 @@
 #include "tests/support/scratch_directory.hpp"
 
-#include <twinsite/block/device_warning.hpp>
+#include <twinsite/block/errors.hpp>
 
 #include <gtest/gtest.h>
 

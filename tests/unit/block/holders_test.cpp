@@ -3,7 +3,6 @@
 #include "tests/support/scratch_directory.hpp"
 
 #include <twinsite/block/holders.hpp>
-#include <twinsite/block/unused_mappings.hpp>
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

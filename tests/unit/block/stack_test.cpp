@@ -1,6 +1,6 @@
 #include "tests/support/scratch_directory.hpp"
 
-#include <twinsite/block/stack.hpp>
+#include <twinsite/block/facts.hpp>
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -2,7 +2,7 @@
 
 #include <twinsite/base/text.hpp>
 #include <twinsite/deploy/sync.hpp>
-#include <twinsite/site/files.hpp>
+#include <twinsite/site/render.hpp>
 
 #include <fmt/format.h>
 #include <gmock/gmock.h>

@@ -1,5 +1,5 @@
 // The adapter against a command runner that answers as drbd-utils do.
-#include "lib/mirror/proc_drbd.hpp"
+#include "lib/mirror/reports.hpp"
 #include "tests/support/fake_clock.hpp"
 #include "tests/support/scratch_directory.hpp"
 

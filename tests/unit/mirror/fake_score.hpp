@@ -1,8 +1,8 @@
 // What a test of the mirror's agent does not look at.
 #pragma once
 
+#include "agents/mirror/attributes.hpp"
 #include "agents/mirror/link_watcher.hpp"
-#include "agents/mirror/promotion_score.hpp"
 
 namespace twinsite::testing {
 

@@ -8,7 +8,7 @@
 #include "tests/unit/mirror/fake_mirror.hpp"
 #include "tests/unit/mirror/fake_score.hpp"
 
-#include <twinsite/mirror/standing_io.hpp>
+#include <twinsite/mirror/fence.hpp>
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -1,5 +1,5 @@
-#include "agents/mirror/description.hpp"
-#include "agents/mirror/promotion_score.hpp"
+#include "agents/mirror/attributes.hpp"
+#include "agents/mirror/settings.hpp"
 #include "tests/support/fake_clock.hpp"
 
 #include <gtest/gtest.h>

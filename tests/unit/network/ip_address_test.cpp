@@ -1,4 +1,4 @@
-#include <twinsite/network/ip_address.hpp>
+#include <twinsite/network/address.hpp>
 
 #include <gtest/gtest.h>
 

@@ -2,8 +2,8 @@
 #include <twinsite/base/file.hpp>
 #include <twinsite/base/text.hpp>
 #include <twinsite/power/device.hpp>
-#include <twinsite/power/list_name.hpp>
 #include <twinsite/power/model.hpp>
+#include <twinsite/power/outlet.hpp>
 #include <twinsite/power/snmp_model.hpp>
 
 #include <gtest/gtest.h>

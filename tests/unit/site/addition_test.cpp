@@ -4,8 +4,8 @@
 #include <twinsite/site/addition.hpp>
 #include <twinsite/site/check.hpp>
 #include <twinsite/site/check_domain.hpp>
-#include <twinsite/site/cib.hpp>
 #include <twinsite/site/domain_like.hpp>
+#include <twinsite/site/render.hpp>
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

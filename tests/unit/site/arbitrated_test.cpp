@@ -2,8 +2,7 @@
 #include "tests/support/topologies.hpp"
 
 #include <twinsite/site/check.hpp>
-#include <twinsite/site/cib.hpp>
-#include <twinsite/site/files.hpp>
+#include <twinsite/site/render.hpp>
 #include <twinsite/site/site_map.hpp>
 #include <twinsite/site/what_if.hpp>
 

@@ -1,13 +1,12 @@
 // A node's BMC: the fence device and levels that it becomes, and what it cannot prove.
-#include "lib/site/model/bmc.hpp"
+#include "lib/site/model/fence_devices.hpp"
 #include "tests/support/topologies.hpp"
 
 #include <twinsite/base/text.hpp>
+#include <twinsite/site/change.hpp>
 #include <twinsite/site/check.hpp>
-#include <twinsite/site/check_waiting.hpp>
-#include <twinsite/site/cib.hpp>
 #include <twinsite/site/ids.hpp>
-#include <twinsite/site/merge.hpp>
+#include <twinsite/site/render.hpp>
 #include <twinsite/site/what_if.hpp>
 
 #include <fmt/format.h>

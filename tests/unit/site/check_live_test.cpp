@@ -2,9 +2,9 @@
 // cluster that does not.
 #include "tests/support/topologies.hpp"
 
+#include <twinsite/site/check.hpp>
 #include <twinsite/site/check_live.hpp>
-#include <twinsite/site/check_quorum.hpp>
-#include <twinsite/site/cib.hpp>
+#include <twinsite/site/render.hpp>
 #include <twinsite/site/times.hpp>
 
 #include <gmock/gmock.h>

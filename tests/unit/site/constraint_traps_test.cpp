@@ -2,7 +2,7 @@
 #include "tests/support/topologies.hpp"
 
 #include <twinsite/site/check_live.hpp>
-#include <twinsite/site/cib.hpp>
+#include <twinsite/site/render.hpp>
 
 #include <gtest/gtest.h>
 

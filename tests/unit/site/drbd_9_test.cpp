@@ -5,9 +5,9 @@
 #include <twinsite/site/addition.hpp>
 #include <twinsite/site/check.hpp>
 #include <twinsite/site/check_live.hpp>
-#include <twinsite/site/cib.hpp>
 #include <twinsite/site/drain.hpp>
 #include <twinsite/site/go_live.hpp>
+#include <twinsite/site/render.hpp>
 #include <twinsite/site/resolve.hpp>
 #include <twinsite/site/what_if.hpp>
 

@@ -5,10 +5,9 @@
 
 #include <twinsite/base/text.hpp>
 #include <twinsite/config/topology_file.hpp>
-#include <twinsite/site/cib.hpp>
-#include <twinsite/site/files.hpp>
+#include <twinsite/site/change.hpp>
 #include <twinsite/site/import.hpp>
-#include <twinsite/site/merge.hpp>
+#include <twinsite/site/render.hpp>
 #include <twinsite/site/topology_fields.hpp>
 
 #include <gtest/gtest.h>

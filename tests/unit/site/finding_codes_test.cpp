@@ -1,7 +1,7 @@
 // The codes are a stable interface: the catalogue and the code that emits them agree, and each has
 // a test that provokes it.
 #include <twinsite/base/file.hpp>
-#include <twinsite/site/finding_kinds.hpp>
+#include <twinsite/site/finding.hpp>
 
 #include <gtest/gtest.h>
 

@@ -1,7 +1,7 @@
 #include "tests/support/topologies.hpp"
 
-#include <twinsite/site/cib.hpp>
-#include <twinsite/site/merge.hpp>
+#include <twinsite/site/change.hpp>
+#include <twinsite/site/render.hpp>
 
 #include <fmt/format.h>
 #include <gmock/gmock.h>

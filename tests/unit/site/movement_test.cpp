@@ -1,9 +1,9 @@
 #include "tests/support/topologies.hpp"
 
-#include <twinsite/site/cib.hpp>
+#include <twinsite/site/change.hpp>
 #include <twinsite/site/drain.hpp>
-#include <twinsite/site/interruption.hpp>
-#include <twinsite/site/vms_left.hpp>
+#include <twinsite/site/render.hpp>
+#include <twinsite/site/what_if.hpp>
 
 #include <gtest/gtest.h>
 

@@ -1,8 +1,8 @@
 // What holds for every topology: random ones, from fixed seeds.
 #include <twinsite/site/capacity.hpp>
-#include <twinsite/site/cib.hpp>
+#include <twinsite/site/change.hpp>
 #include <twinsite/site/import.hpp>
-#include <twinsite/site/merge.hpp>
+#include <twinsite/site/render.hpp>
 #include <twinsite/site/what_if.hpp>
 
 #include <fmt/format.h>

@@ -1,8 +1,8 @@
 // Running resources that a change takes out are stopped before it.
 #include "tests/support/topologies.hpp"
 
-#include <twinsite/site/cib.hpp>
-#include <twinsite/site/removal.hpp>
+#include <twinsite/site/change.hpp>
+#include <twinsite/site/render.hpp>
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

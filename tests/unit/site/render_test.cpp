@@ -1,8 +1,7 @@
 #include "lib/site/model/spread.hpp"
 #include "tests/support/topologies.hpp"
 
-#include <twinsite/site/cib.hpp>
-#include <twinsite/site/files.hpp>
+#include <twinsite/site/render.hpp>
 
 #include <fmt/format.h>
 #include <gmock/gmock.h>

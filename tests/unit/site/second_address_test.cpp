@@ -4,7 +4,7 @@
 #include <twinsite/config/topology_file.hpp>
 #include <twinsite/site/check.hpp>
 #include <twinsite/site/check_domain.hpp>
-#include <twinsite/site/cib.hpp>
+#include <twinsite/site/render.hpp>
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -3,9 +3,7 @@
 #include "tests/support/topologies.hpp"
 
 #include <twinsite/site/check.hpp>
-#include <twinsite/site/check_corosync.hpp>
-#include <twinsite/site/cib.hpp>
-#include <twinsite/site/files.hpp>
+#include <twinsite/site/render.hpp>
 #include <twinsite/site/times.hpp>
 
 #include <fmt/format.h>

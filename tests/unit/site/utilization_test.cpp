@@ -1,7 +1,7 @@
 // Resources that lose every host as soon as twinsite makes Pacemaker count utilization.
 #include "tests/support/topologies.hpp"
 
-#include <twinsite/site/cib.hpp>
+#include <twinsite/site/render.hpp>
 #include <twinsite/site/utilization.hpp>
 
 #include <gmock/gmock.h>

@@ -1,7 +1,7 @@
 // What the cluster waits for, and what an operator may confirm so that it goes on.
 #include "tests/support/topologies.hpp"
 
-#include <twinsite/site/check_waiting.hpp>
+#include <twinsite/site/check.hpp>
 #include <twinsite/site/go_live.hpp>
 #include <twinsite/site/ids.hpp>
 

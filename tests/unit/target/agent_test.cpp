@@ -1,4 +1,4 @@
-#include "agents/iscsi-target/description.hpp"
+#include "agents/iscsi-target/settings.hpp"
 #include "agents/iscsi-target/target_agent.hpp"
 #include "tests/support/dead_file_system.hpp"
 #include "tests/support/fake_clock.hpp"

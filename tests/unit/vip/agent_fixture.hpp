@@ -1,7 +1,7 @@
 // The agent on a node that is a small state machine.
 #pragma once
 
-#include "agents/vip/description.hpp"
+#include "agents/vip/settings.hpp"
 #include "agents/vip/vip_agent.hpp"
 #include "tests/support/fake_clock.hpp"
 #include "tests/support/scratch_directory.hpp"

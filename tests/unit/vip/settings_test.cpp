@@ -1,4 +1,3 @@
-#include "agents/vip/description.hpp"
 #include "agents/vip/settings.hpp"
 #include "tests/support/fake_clock.hpp"
 

@@ -1,7 +1,7 @@
 // The agent on a fake host, with Pacemaker's request and a domain file.
 #pragma once
 
-#include "agents/vm/description.hpp"
+#include "agents/vm/settings.hpp"
 #include "agents/vm/vm_agent.hpp"
 #include "tests/support/fake_host.hpp"
 #include "tests/support/scratch_directory.hpp"

@@ -1,4 +1,3 @@
-#include "agents/vm/description.hpp"
 #include "agents/vm/settings.hpp"
 
 #include <gtest/gtest.h>
