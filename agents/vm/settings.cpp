@@ -16,14 +16,6 @@ namespace {
 
 using hypervisor::ShutdownMode;
 
-Milliseconds seconds(std::int64_t number) {
-    return std::chrono::duration_cast<Milliseconds>(std::chrono::seconds(number));
-}
-
-unsigned natural(const ocf::Values& values, std::string_view name) {
-    return static_cast<unsigned>(values.integer(name));
-}
-
 Status check_word(std::string_view parameter, std::string_view text, std::string_view also) {
     const bool fine = std::all_of(text.begin(), text.end(), [&](char c) {
         return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') ||
@@ -177,58 +169,20 @@ Result<std::vector<ShutdownMode>> parse_shutdown_modes(std::string_view text) {
     return modes;
 }
 
-namespace {
-
-MigrationSettings read_migration(const ocf::Values& values) {
-    const std::string& compression = values.text("migration_compression");
-    return {.transport = values.text("migration_transport"),
-            .user = values.text("migration_user"),
-            .network_suffix = values.text("migration_network_suffix"),
-            .daemon_uri = values.text("remoteuri"),
-            .memory_uri = values.text("migrateuri"),
-            .port = natural(values, "migrateport"),
-            .downtime_ms = natural(values, "migration_downtime"),
-            .bandwidth_mib = natural(values, "migration_speed"),
-            .connections = natural(values, "migration_connections"),
-            .compression = compression == "none" ? "" : compression,
-            .tls = values.boolean("migration_tls"),
-            .auto_converge = values.boolean("migration_auto_converge"),
-            .post_copy = values.boolean("migration_postcopy"),
-            .unsafe = values.boolean("migration_unsafe")};
-}
-
-UtilizationSettings read_utilization(const ocf::Values& values) {
-    const auto key_when = [&](const char* wanted, const char* key) {
-        return values.boolean(wanted) ? values.text(key) : std::string();
-    };
-    return {.cpu_key = key_when("autoset_utilization_cpu", "utilization_cpu_key"),
-            .memory_key = key_when("autoset_utilization_memory", "utilization_memory_key")};
-}
-
-} // namespace
-
 Result<Settings> read_settings(const ocf::Request& request) {
     const ocf::Values& values = request.values;
-    const bool sync = values.boolean("sync_config_on_stop");
-    Settings settings{.config = values.text("config"),
-                      .hypervisor = values.text("hypervisor"),
-                      .storage_wait = seconds(values.integer("storage_wait")),
-                      .storage_timeout = seconds(values.integer("storage_loss_timeout")),
-                      .check_memory = values.boolean("check_memory"),
-                      .start_resources = values.boolean("start_resources"),
-                      .state_folder = values.text("snapshot"),
-                      .state_folder_local = values.boolean("snapshot_local"),
-                      .revert_to = values.text("revert_to"),
-                      .save_config = sync || values.boolean("save_config_on_stop"),
-                      .sync_config = sync,
-                      .monitor_scripts = split(values.text("monitor_scripts")),
-                      .guest_check = split(values.text("guest_check")),
-                      .utilization = read_utilization(values),
-                      .force_stop = values.boolean("force_stop"),
-                      .shutdown_modes = {ShutdownMode::agent, ShutdownMode::acpi},
-                      .shutdown_reserve = seconds(values.integer("shutdown_reserve")),
-                      .shutdown_timeout = seconds(values.integer("shutdown_timeout")),
-                      .migration = read_migration(values)};
+    Settings settings = settings_as_given(values);
+    settings.save_config |= settings.sync_config;
+    if (settings.migration.compression == "none") {
+        settings.migration.compression.clear();
+    }
+    if (!values.boolean("autoset_utilization_cpu")) {
+        settings.utilization.cpu_key.clear();
+    }
+    if (!values.boolean("autoset_utilization_memory")) {
+        settings.utilization.memory_key.clear();
+    }
+    settings.shutdown_modes = {ShutdownMode::agent, ShutdownMode::acpi};
     const bool lenient = request.action == "stop";
     const auto modes = parse_shutdown_modes(values.text("shutdown_mode"));
     if (modes) {

@@ -73,4 +73,7 @@ bool names_driver(std::string_view uri);
 
 const ocf::Description& description();
 
+/// Each member as its row of the description says; read_settings() checks them, and does the rest.
+Settings settings_as_given(const ocf::Values& values);
+
 } // namespace twinsite::vm
