@@ -17,7 +17,7 @@ inline constexpr int never = -1000000;
 
 using ScoreTable = CopyScores;
 
-/// "0 10 1000 10000": four whole numbers that do not decrease. Error: invalid_config.
+/// Four whole numbers that do not decrease. Error: invalid_config.
 Result<ScoreTable> parse_scores(std::string_view text);
 
 enum class State {

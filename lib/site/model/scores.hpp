@@ -5,8 +5,8 @@
 // A VM's host within its site: 20 for the host twinsite spread it to, against 10 for staying: a VM
 // whose host returns goes back there by live migration, and nothing else makes it move. 5 for the
 // host it goes to while that one or its site is gone: enough to decide between equals.
-// A LUN: its home replica is preferred with 200, far below the gap of 9000 between a good replica
-// (10000) and one that knows less (1000): home never promotes the worse copy. The stickiness of
+// A LUN: its home replica is preferred with 200, far below the gap between a good replica and one
+// that knows less (CopyScores): home never promotes the worse copy. The stickiness of
 // its group's members sums up and must stay below 200 when failback is automatic.
 // With failback manual the LUN's stickiness (two members, 300 together) outweighs home; VMs still
 // follow their LUN (500 against 200 + 100). Those that do not follow stay where they are, too (200
