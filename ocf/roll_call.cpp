@@ -1,6 +1,6 @@
 #include "ocf/roll_call.hpp"
 
-#include "ocf/private_attribute.hpp"
+#include <twinsite/attrd/node_attribute.hpp>
 
 #include <twinsite/base/file.hpp>
 #include <twinsite/base/text.hpp>
@@ -65,7 +65,7 @@ Result<std::string> run(const RollCall& call, std::vector<std::string> argv,
 }
 
 /// A reboot ends it.
-PrivateAttribute presence(const RollCall& call) {
+attrd::PrivateAttribute presence(const RollCall& call) {
     return {"twinsite-monitors", call.runner};
 }
 

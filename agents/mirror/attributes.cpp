@@ -3,7 +3,7 @@
 #include <twinsite/base/file.hpp>
 #include <twinsite/base/text.hpp>
 #include <twinsite/log/log.hpp>
-#include <twinsite/mirror/node_attribute.hpp>
+#include <twinsite/attrd/node_attribute.hpp>
 #include <twinsite/mirror/run_state.hpp>
 
 #include <fmt/format.h>
@@ -45,7 +45,7 @@ Status CrmAttributeScore::publish(const std::string& score, const Deadline& dead
     }
     // A refresh writes every attribute of the cluster: after each change, that is N * N writes for
     // N LUNs, and a CIB so busy that monitors time out. So only where the update changes nothing.
-    const auto held = NodeAttribute("master-" + resource_, runner_).get(deadline);
+    const auto held = attrd::NodeAttribute("master-" + resource_, runner_).get(deadline);
     TRY(run("--update=" + score, deadline));
     if (!held || *held != score) {
         return {};
@@ -86,7 +86,7 @@ void ShownFacts::show(std::string_view fact, const std::string& value, UnixTime 
     // Noted before it is told, and again when it was: what may have been shown is withdrawn.
     static_cast<void>(replace_file(note(fact), "told?\n"));
     const auto told =
-        NodeAttribute(attribute(fact), runner_).set(value, deadline.within(clock_, timeout));
+        attrd::NodeAttribute(attribute(fact), runner_).set(value, deadline.within(clock_, timeout));
     if (!told) {
         log::info("{}", told.error().message);
         return;
@@ -100,7 +100,7 @@ void ShownFacts::withdraw(std::string_view fact, const Deadline& deadline) const
         return;
     }
     const auto gone =
-        NodeAttribute(attribute(fact), runner_).remove(deadline.within(clock_, timeout));
+        attrd::NodeAttribute(attribute(fact), runner_).remove(deadline.within(clock_, timeout));
     if (!gone) {
         log::info("{}", gone.error().message); // the next monitor tries again
         return;

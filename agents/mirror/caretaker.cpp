@@ -10,7 +10,7 @@
 #include <twinsite/mirror/accepted_loss.hpp>
 #include <twinsite/mirror/fence.hpp>
 #include <twinsite/mirror/generation.hpp>
-#include <twinsite/mirror/node_attribute.hpp>
+#include <twinsite/attrd/node_attribute.hpp>
 #include <twinsite/mirror/run_state.hpp>
 
 #include <fmt/chrono.h>
@@ -291,7 +291,7 @@ std::string LocalCaretaker::show_split_brain(SplitBrain split, const Memory& mem
             deadline);
     }
     const auto told =
-        NodeAttribute(split_attribute(resource_), runner_)
+        attrd::NodeAttribute(split_attribute(resource_), runner_)
             .set(split_attribute_value(split, memory.roles), deadline.within(clock_, timeout));
     if (!told) {
         log::warning("{}", told.error().message);
@@ -302,7 +302,7 @@ std::string LocalCaretaker::show_split_brain(SplitBrain split, const Memory& mem
 }
 
 bool LocalCaretaker::loss_is_accepted(const Deadline& deadline) {
-    const auto said = NodeAttribute(accept_loss_attribute(resource_), runner_)
+    const auto said = attrd::NodeAttribute(accept_loss_attribute(resource_), runner_)
                           .get(deadline.within(clock_, timeout));
     return said && mirror::loss_is_accepted(*said, now_());
 }

@@ -4,7 +4,7 @@
 
 #include <twinsite/log/log.hpp>
 #include <twinsite/mirror/accepted_loss.hpp>
-#include <twinsite/mirror/node_attribute.hpp>
+#include <twinsite/attrd/node_attribute.hpp>
 
 #include <fmt/chrono.h>
 
@@ -29,7 +29,7 @@ void LocalCaretaker::clean_up(const Memory& memory, const Deadline& deadline) {
         log::notice("{} is whole: {} may be promoted again", resource_, memory.banned_node);
     }
     if (memory.split_brain) {
-        if (const auto gone = NodeAttribute(split_attribute(resource_), runner_).remove(soon);
+        if (const auto gone = attrd::NodeAttribute(split_attribute(resource_), runner_).remove(soon);
             !gone) {
             log::warning("{}", gone.error().message);
             return; // with the record the next monitor tries again
@@ -39,7 +39,7 @@ void LocalCaretaker::clean_up(const Memory& memory, const Deadline& deadline) {
     }
     if (memory.loss_accepted) {
         // It was meant for that one loss.
-        const auto gone = NodeAttribute(accept_loss_attribute(resource_), runner_).remove(soon);
+        const auto gone = attrd::NodeAttribute(accept_loss_attribute(resource_), runner_).remove(soon);
         if (!gone) {
             log::warning("{}", gone.error().message);
             return;
@@ -88,7 +88,7 @@ void LocalCaretaker::forget_doubts(const Memory& memory, const Observation& seen
         return;
     }
     if (memory.loss_accepted) {
-        const auto gone = NodeAttribute(accept_loss_attribute(resource_), runner_)
+        const auto gone = attrd::NodeAttribute(accept_loss_attribute(resource_), runner_)
                               .remove(deadline.within(clock_, timeout));
         if (!gone) {
             log::warning("{}", gone.error().message);

@@ -7,7 +7,7 @@
 #include <twinsite/log/log.hpp>
 #include <twinsite/mirror/drbd.hpp>
 #include <twinsite/mirror/memory.hpp>
-#include <twinsite/mirror/node_attribute.hpp>
+#include <twinsite/attrd/node_attribute.hpp>
 #include <twinsite/mirror/run_state.hpp>
 #include <twinsite/process/command.hpp>
 #include <twinsite/process/line_stream.hpp>
@@ -154,13 +154,13 @@ private:
     }
 
     bool update(const std::string& name, const std::string& value) {
-        return NodeAttribute(name, runner_)
+        return attrd::NodeAttribute(name, runner_)
             .set(value, Deadline::after(clock_, timeout))
             .has_value();
     }
 
     void remove(const std::string& name) {
-        static_cast<void>(NodeAttribute(name, runner_).remove(Deadline::after(clock_, timeout)));
+        static_cast<void>(attrd::NodeAttribute(name, runner_).remove(Deadline::after(clock_, timeout)));
     }
 
     const BackgroundLinkWatcher::Duty& duty_;

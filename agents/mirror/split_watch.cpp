@@ -6,7 +6,7 @@
 #include <twinsite/base/text.hpp>
 #include <twinsite/log/log.hpp>
 #include <twinsite/mirror/drbd.hpp>
-#include <twinsite/mirror/node_attribute.hpp>
+#include <twinsite/attrd/node_attribute.hpp>
 #include <twinsite/mirror/peers.hpp>
 #include <twinsite/mirror/run_state.hpp>
 
@@ -113,7 +113,7 @@ void SplitWatch::tell(const std::string& name, Note& note, const std::string& ge
     if (generation == note.generation && age >= 0 && age < tell_interval) {
         return;
     }
-    const auto told = NodeAttribute(generation_attribute(name), runner_)
+    const auto told = attrd::NodeAttribute(generation_attribute(name), runner_)
                           .set(generation, deadline.within(clock_, timeout));
     if (!told) {
         log::info("{}", told.error().message);
@@ -219,7 +219,7 @@ void SplitWatch::withdraw_pair(const std::string& name, const Deadline& deadline
         return;
     }
     const auto gone =
-        NodeAttribute(generation_attribute(name), runner_).remove(deadline.within(clock_, timeout));
+        attrd::NodeAttribute(generation_attribute(name), runner_).remove(deadline.within(clock_, timeout));
     if (!gone) {
         log::info("{}", gone.error().message); // the next monitor tries again
         return;

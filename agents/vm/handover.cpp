@@ -1,6 +1,6 @@
 #include "agents/vm/handover.hpp"
 
-#include "ocf/private_attribute.hpp"
+#include <twinsite/attrd/node_attribute.hpp>
 
 #include <twinsite/base/text.hpp>
 #include <twinsite/log/log.hpp>
@@ -16,7 +16,7 @@ namespace twinsite::vm {
 
 namespace {
 
-using Holders = ocf::PrivateAttribute::Values;
+using Holders = attrd::Values;
 
 constexpr Milliseconds poll_interval{300};
 constexpr Milliseconds cluster_timeout{30000};
@@ -25,7 +25,7 @@ constexpr Milliseconds dead_target_timeout{3000};
 constexpr Milliseconds target_timeout{15000};
 
 /// Its value is the target. Several nodes hold it, because a node takes its values along.
-ocf::PrivateAttribute record(const Context& context) {
+attrd::PrivateAttribute record(const Context& context) {
     return {fmt::format("twinsite-migration-{}", context.request.resource()), context.commands};
 }
 

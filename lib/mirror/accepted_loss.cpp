@@ -1,6 +1,6 @@
 #include <twinsite/base/text.hpp>
 #include <twinsite/mirror/accepted_loss.hpp>
-#include <twinsite/mirror/node_attribute.hpp>
+#include <twinsite/attrd/node_attribute.hpp>
 
 #include <fmt/format.h>
 
@@ -21,7 +21,7 @@ Status AcceptedLosses::accept(const std::string& resource, const std::string& no
                               std::int64_t now, const Deadline& deadline) {
     // An update that failed may have been heard all the same.
     accepted_.emplace_back(resource, node);
-    return NodeAttribute(accept_loss_attribute(resource), runner_, node)
+    return attrd::NodeAttribute(accept_loss_attribute(resource), runner_, node)
         .set(std::to_string(now), deadline);
 }
 
@@ -30,7 +30,7 @@ AcceptedLosses::~AcceptedLosses() {
     const auto deadline = Deadline::after(clock, Milliseconds(10000));
     for (const auto& [resource, node] : accepted_) {
         static_cast<void>(
-            NodeAttribute(accept_loss_attribute(resource), runner_, node).remove(deadline));
+            attrd::NodeAttribute(accept_loss_attribute(resource), runner_, node).remove(deadline));
     }
 }
 

@@ -9,7 +9,7 @@
 #include <twinsite/log/log.hpp>
 #include <twinsite/mirror/accepted_loss.hpp>
 #include <twinsite/mirror/fence.hpp>
-#include <twinsite/mirror/node_attribute.hpp>
+#include <twinsite/attrd/node_attribute.hpp>
 #include <twinsite/mirror/run_state.hpp>
 
 #include <fmt/format.h>

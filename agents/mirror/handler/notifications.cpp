@@ -3,7 +3,7 @@
 
 #include <twinsite/log/log.hpp>
 #include <twinsite/mirror/decision.hpp>
-#include <twinsite/mirror/node_attribute.hpp>
+#include <twinsite/attrd/node_attribute.hpp>
 
 namespace twinsite::mirror {
 namespace {
@@ -75,7 +75,7 @@ int Handler::split_brain() {
     log::error("{}: SPLIT BRAIN: this side is {} and wrote {} KiB since the sides parted; decide "
                "with twinsite resolve {}",
                call_.resource, to_string(split.role), split.out_of_sync_kib, call_.resource);
-    const auto told = NodeAttribute(split_attribute(call_.resource), adapters_.runner)
+    const auto told = attrd::NodeAttribute(split_attribute(call_.resource), adapters_.runner)
                           .set(split_attribute_value(split), deadline);
     if (!told) {
         log::warning("{}", told.error().message);

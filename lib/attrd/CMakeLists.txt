@@ -1,0 +1,1 @@
+twinsite_library(attrd SOURCES node_attribute.cpp LINK twinsite_base twinsite_process)
