@@ -3,4 +3,4 @@ twinsite_library(arbiter_service SOURCES answers.cpp arbiter.cpp last_vote.cpp p
                  LINK twinsite_arbiter twinsite_witness twinsite_quorum twinsite_site twinsite_log
                  PRIVATE nlohmann_json::nlohmann_json)
 twinsite_program(twinsite_arbiter_program OUTPUT twinsite-arbiter DESTINATION ${CMAKE_INSTALL_LIBEXECDIR}/twinsite
-                 SOURCES main.cpp LINK twinsite_arbiter_service twinsite_config)
+                 SOURCES main.cpp LINK twinsite_arbiter_service twinsite_config twinsite_process)

@@ -218,8 +218,12 @@ bool Arbiter::is_deciding() const {
     return decision_.ring != ring_ || decision_.vote == Vote::undecided;
 }
 
+bool Arbiter::withholds_vote() const {
+    return is_deciding() && has_lease() && standing().ring_age < longest_doubt;
+}
+
 Status Arbiter::vote() {
-    if (is_deciding() && has_lease() && standing().ring_age < longest_doubt) {
+    if (withholds_vote()) {
         return {};
     }
     return adapters_.device.vote(!is_deciding() && decision_.vote == Vote::yes && has_lease());

@@ -43,6 +43,8 @@ public:
     [[nodiscard]] bool is_settled() const;
     /// Another turn is due soon.
     [[nodiscard]] bool is_deciding() const;
+    /// vote() would say nothing now, neither yes nor no.
+    [[nodiscard]] bool withholds_vote() const;
     /// Other hosts take this one for dead, or want it dead: it has to end itself at once.
     [[nodiscard]] bool is_condemned() const { return condemned_; }
 

@@ -7,20 +7,17 @@
 #include <twinsite/base/text.hpp>
 #include <twinsite/config/topology_file.hpp>
 #include <twinsite/log/log.hpp>
+#include <twinsite/process/service_manager.hpp>
 
 #include <fmt/format.h>
 #include <linux/reboot.h>
 #include <poll.h>
 #include <sys/reboot.h>
-#include <sys/socket.h>
-#include <sys/stat.h>
-#include <sys/un.h>
 #include <unistd.h>
 
 #include <algorithm>
 #include <array>
 #include <cstdlib>
-#include <cstring>
 #include <exception>
 #include <filesystem>
 #include <system_error>
@@ -33,37 +30,12 @@ using namespace twinsite::arbiter;
 
 constexpr Milliseconds second{1'000};
 constexpr Milliseconds soon{250};
+/// Pacemaker waits for the start.
+constexpr Milliseconds longest_start{300'000};
 
 std::string host_name() {
     std::array<char, 256> name{};
     return ::gethostname(name.data(), name.size() - 1) == 0 ? name.data() : "";
-}
-
-/// sd_notify(3), without its library.
-void tell_systemd(std::string_view text) {
-    const char* place = std::getenv("NOTIFY_SOCKET"); // NOLINT(concurrency-mt-unsafe): one thread
-    sockaddr_un address{};
-    if (place == nullptr || std::strlen(place) >= sizeof address.sun_path) {
-        return;
-    }
-    address.sun_family = AF_UNIX;
-    std::memcpy(address.sun_path, place, std::strlen(place));
-    const auto size = static_cast<socklen_t>(offsetof(sockaddr_un, sun_path) + std::strlen(place));
-    if (address.sun_path[0] == '@') {
-        address.sun_path[0] = '\0';
-    }
-    const FileDescriptor socket(::socket(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC, 0));
-    // NOLINTNEXTLINE(cppcoreguidelines-pro-type-reinterpret-cast): the sockets API is made so.
-    static_cast<void>(::sendto(socket.get(), text.data(), text.size(), MSG_NOSIGNAL,
-                               reinterpret_cast<const sockaddr*>(&address), size));
-}
-
-/// systemd.exec(5). There each line would stand twice.
-bool stderr_is_journal() {
-    const char* stream = std::getenv("JOURNAL_STREAM"); // NOLINT(concurrency-mt-unsafe): one thread
-    struct stat own {};
-    return stream != nullptr && ::fstat(STDERR_FILENO, &own) == 0 &&
-           fmt::format("{}:{}", own.st_dev, own.st_ino) == stream;
 }
 
 /// No shutdown and no sync: the others count on the end of everything that runs here.
@@ -124,6 +96,7 @@ Status serve(const Plan& plan, const std::string& file, quorum::Device& device,
     Arbiter arbiter(plan, boot, "/var/lib/twinsite/witness", {device, *witness, clock});
     TRY(arbiter.look());
     bool attached = false;
+    const Deadline settled_by = Deadline::after(clock, longest_start);
     for (TimePoint next_turn = clock.now();;) {
         std::array<pollfd, 2> waits{
             {{device.descriptor(), POLLIN, 0}, {server.descriptor(), POLLIN, 0}}};
@@ -148,11 +121,18 @@ Status serve(const Plan& plan, const std::string& file, quorum::Device& device,
             end_host();
         }
         if (attached) {
+            const bool repeated = !arbiter.withholds_vote();
             TRY(arbiter.vote());
-            last_vote.note();
+            if (repeated) {
+                last_vote.note();
+            }
+        } else if (settled_by.passed(clock)) {
+            return fail(ErrorKind::timeout,
+                        "Corosync's membership keeps changing, so this host has no vote: look at "
+                        "its links (corosync-cfgtool -s)");
         }
         // Pacemaker waits for READY: without its device a host has no quorum in a cut.
-        tell_systemd(attached ? "READY=1\nWATCHDOG=1" : "EXTEND_TIMEOUT_USEC=8000000");
+        process::tell_systemd(attached ? "READY=1\nWATCHDOG=1" : "EXTEND_TIMEOUT_USEC=8000000");
     }
 }
 
@@ -185,8 +165,9 @@ int run(const std::string& file) {
 } // namespace
 
 int main(int argc, char** argv) {
-    const log::Session session(
-        {.name = "twinsite-arbiter", .use_stderr = !stderr_is_journal(), .use_syslog = true});
+    const log::Session session({.name = "twinsite-arbiter",
+                                .use_stderr = !process::stderr_is_journal(),
+                                .use_syslog = true});
     try {
         return run(argc > 1 ? argv[1] : "/etc/twinsite/topology.json");
     } catch (const std::exception& bug) {

@@ -1,17 +1,13 @@
 #include "arbiter/server.hpp"
 
-#include <twinsite/base/file.hpp>
+#include <twinsite/base/local_socket.hpp>
 #include <twinsite/base/text.hpp>
 
 #include <poll.h>
 #include <sys/socket.h>
-#include <sys/stat.h>
-#include <sys/un.h>
 #include <unistd.h>
 
 #include <array>
-#include <cerrno>
-#include <cstring>
 
 namespace twinsite::arbiter {
 
@@ -22,30 +18,7 @@ constexpr int moment_ms = 100;
 } // namespace
 
 Result<Server> Server::listen(const std::filesystem::path& file) {
-    TRY(make_state_folder(file.parent_path()));
-    sockaddr_un address{};
-    address.sun_family = AF_UNIX;
-    const std::string path = file.string();
-    if (path.size() >= sizeof address.sun_path) {
-        return fail(ErrorKind::invalid_config, "the path of the socket is too long");
-    }
-    std::memcpy(address.sun_path, path.c_str(), path.size() + 1);
-    FileDescriptor socket(::socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0));
-    // NOLINTBEGIN(cppcoreguidelines-pro-type-reinterpret-cast): the sockets API is made so.
-    const auto* place = reinterpret_cast<const sockaddr*>(&address);
-    if (::connect(socket.get(), place, sizeof address) == 0) {
-        return fail(ErrorKind::conflict, "another arbiter runs on this host");
-    }
-    ::unlink(path.c_str());
-    socket = FileDescriptor(::socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0));
-    const mode_t before = ::umask(0177);
-    const bool bound = ::bind(socket.get(), place, sizeof address) == 0;
-    // NOLINTEND(cppcoreguidelines-pro-type-reinterpret-cast)
-    ::umask(before);
-    if (!bound || ::listen(socket.get(), 128) != 0) {
-        return fail(error_from_errno(errno, path));
-    }
-    return Server(std::move(socket));
+    return Server(TRY(listen_locally(file, SocketKind::stream)));
 }
 
 void Server::serve(const Answer& answer) const {

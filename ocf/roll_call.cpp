@@ -1,7 +1,6 @@
 #include "ocf/roll_call.hpp"
 
 #include <twinsite/attrd/node_attribute.hpp>
-
 #include <twinsite/base/file.hpp>
 #include <twinsite/base/text.hpp>
 #include <twinsite/log/log.hpp>

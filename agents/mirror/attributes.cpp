@@ -1,9 +1,9 @@
 #include "agents/mirror/attributes.hpp"
 
+#include <twinsite/attrd/node_attribute.hpp>
 #include <twinsite/base/file.hpp>
 #include <twinsite/base/text.hpp>
 #include <twinsite/log/log.hpp>
-#include <twinsite/attrd/node_attribute.hpp>
 #include <twinsite/mirror/run_state.hpp>
 
 #include <fmt/format.h>

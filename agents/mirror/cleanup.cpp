@@ -2,9 +2,9 @@
 #include "agents/mirror/caretaker.hpp"
 #include "agents/mirror/promotion_ban.hpp"
 
+#include <twinsite/attrd/node_attribute.hpp>
 #include <twinsite/log/log.hpp>
 #include <twinsite/mirror/accepted_loss.hpp>
-#include <twinsite/attrd/node_attribute.hpp>
 
 #include <fmt/chrono.h>
 
@@ -29,7 +29,8 @@ void LocalCaretaker::clean_up(const Memory& memory, const Deadline& deadline) {
         log::notice("{} is whole: {} may be promoted again", resource_, memory.banned_node);
     }
     if (memory.split_brain) {
-        if (const auto gone = attrd::NodeAttribute(split_attribute(resource_), runner_).remove(soon);
+        if (const auto gone =
+                attrd::NodeAttribute(split_attribute(resource_), runner_).remove(soon);
             !gone) {
             log::warning("{}", gone.error().message);
             return; // with the record the next monitor tries again
@@ -39,7 +40,8 @@ void LocalCaretaker::clean_up(const Memory& memory, const Deadline& deadline) {
     }
     if (memory.loss_accepted) {
         // It was meant for that one loss.
-        const auto gone = attrd::NodeAttribute(accept_loss_attribute(resource_), runner_).remove(soon);
+        const auto gone =
+            attrd::NodeAttribute(accept_loss_attribute(resource_), runner_).remove(soon);
         if (!gone) {
             log::warning("{}", gone.error().message);
             return;

@@ -4,10 +4,10 @@
 #include "agents/mirror/peer_watch.hpp"
 #include "agents/mirror/verify_plan.hpp"
 
+#include <twinsite/attrd/node_attribute.hpp>
 #include <twinsite/log/log.hpp>
 #include <twinsite/mirror/drbd.hpp>
 #include <twinsite/mirror/memory.hpp>
-#include <twinsite/attrd/node_attribute.hpp>
 #include <twinsite/mirror/run_state.hpp>
 #include <twinsite/process/command.hpp>
 #include <twinsite/process/line_stream.hpp>
@@ -160,7 +160,8 @@ private:
     }
 
     void remove(const std::string& name) {
-        static_cast<void>(attrd::NodeAttribute(name, runner_).remove(Deadline::after(clock_, timeout)));
+        static_cast<void>(
+            attrd::NodeAttribute(name, runner_).remove(Deadline::after(clock_, timeout)));
     }
 
     const BackgroundLinkWatcher::Duty& duty_;

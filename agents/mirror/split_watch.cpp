@@ -2,11 +2,11 @@
 
 #include "agents/mirror/caretaker.hpp"
 
+#include <twinsite/attrd/node_attribute.hpp>
 #include <twinsite/base/file.hpp>
 #include <twinsite/base/text.hpp>
 #include <twinsite/log/log.hpp>
 #include <twinsite/mirror/drbd.hpp>
-#include <twinsite/attrd/node_attribute.hpp>
 #include <twinsite/mirror/peers.hpp>
 #include <twinsite/mirror/run_state.hpp>
 
@@ -218,8 +218,8 @@ void SplitWatch::withdraw_pair(const std::string& name, const Deadline& deadline
     if (!std::filesystem::exists(file_of(name), ignored)) {
         return;
     }
-    const auto gone =
-        attrd::NodeAttribute(generation_attribute(name), runner_).remove(deadline.within(clock_, timeout));
+    const auto gone = attrd::NodeAttribute(generation_attribute(name), runner_)
+                          .remove(deadline.within(clock_, timeout));
     if (!gone) {
         log::info("{}", gone.error().message); // the next monitor tries again
         return;

@@ -1,7 +1,6 @@
 #include "agents/vm/handover.hpp"
 
 #include <twinsite/attrd/node_attribute.hpp>
-
 #include <twinsite/base/text.hpp>
 #include <twinsite/log/log.hpp>
 #include <twinsite/xml/document.hpp>

@@ -1,17 +1,14 @@
 #include <twinsite/arbiter/client.hpp>
 #include <twinsite/base/file.hpp>
-#include <twinsite/base/handle.hpp>
+#include <twinsite/base/local_socket.hpp>
 #include <twinsite/base/text.hpp>
 
 #include <fmt/format.h>
 #include <poll.h>
 #include <sys/socket.h>
-#include <sys/un.h>
 #include <unistd.h>
 
 #include <array>
-#include <cerrno>
-#include <cstring>
 
 namespace twinsite::arbiter {
 
@@ -28,17 +25,10 @@ tl::unexpected<Error> silent(std::string_view why) {
 }
 
 Result<FileDescriptor> connect_to(const std::filesystem::path& file) {
-    sockaddr_un address{};
-    address.sun_family = AF_UNIX;
-    const std::string path = file.string();
-    if (path.size() >= sizeof address.sun_path) {
-        return fail(ErrorKind::invalid_config, "the path of the arbiter's socket is too long");
-    }
-    std::memcpy(address.sun_path, path.c_str(), path.size() + 1);
-    FileDescriptor socket(::socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0));
-    // NOLINTNEXTLINE(cppcoreguidelines-pro-type-reinterpret-cast): the sockets API is made so.
-    if (::connect(socket.get(), reinterpret_cast<const sockaddr*>(&address), sizeof address) != 0) {
-        return silent(std::strerror(errno)); // NOLINT(concurrency-mt-unsafe): one thread
+    auto socket = connect_locally(file, SocketKind::stream);
+    if (!socket) {
+        const std::string_view why = socket.error().message;
+        return silent(trim(why.substr(why.rfind(':') + 1))); // a reason has no room for the path
     }
     return socket;
 }

@@ -1,5 +1,5 @@
-#include <twinsite/base/text.hpp>
 #include <twinsite/attrd/node_attribute.hpp>
+#include <twinsite/base/text.hpp>
 
 #include <fmt/format.h>
 #include <sys/utsname.h>
@@ -68,7 +68,8 @@ Result<std::string> NodeAttribute::get(const Deadline& deadline) {
     return fail(ErrorKind::not_found, fmt::format("{} has no value", name_));
 }
 
-Result<Values> values_of(const std::string& name, process::CommandRunner& runner, const Deadline& deadline) {
+Result<Values> values_of(const std::string& name, process::CommandRunner& runner,
+                         const Deadline& deadline) {
     const auto said =
         TRY(runner.run(attrd_updater({"--query", "--all", "--name=" + name}), deadline));
     // Only these words tell it from a failure (tools/attrd_updater.c, 2.1.5 to 3.0.2).

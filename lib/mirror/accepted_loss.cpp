@@ -1,6 +1,6 @@
+#include <twinsite/attrd/node_attribute.hpp>
 #include <twinsite/base/text.hpp>
 #include <twinsite/mirror/accepted_loss.hpp>
-#include <twinsite/attrd/node_attribute.hpp>
 
 #include <fmt/format.h>
 

@@ -1,9 +1,9 @@
 // The events that the kernel only reports: it does not act on the handler's answer.
 #include "agents/mirror/handler/handler.hpp"
 
+#include <twinsite/attrd/node_attribute.hpp>
 #include <twinsite/log/log.hpp>
 #include <twinsite/mirror/decision.hpp>
-#include <twinsite/attrd/node_attribute.hpp>
 
 namespace twinsite::mirror {
 namespace {

@@ -17,7 +17,8 @@ using Values = std::map<std::string, std::string>;
 
 /// What all nodes have as NAME. Error: pacemaker-attrd did not answer. An attribute that nobody has
 /// set has no values.
-Result<Values> values_of(const std::string& name, process::CommandRunner& runner, const Deadline& deadline);
+Result<Values> values_of(const std::string& name, process::CommandRunner& runner,
+                         const Deadline& deadline);
 
 class NodeAttribute {
 public:
@@ -47,7 +48,9 @@ struct PrivateAttribute {
     std::string name;
     process::CommandRunner& runner;
 
-    [[nodiscard]] Result<Values> values(const Deadline& deadline) const { return values_of(name, runner, deadline); }
+    [[nodiscard]] Result<Values> values(const Deadline& deadline) const {
+        return values_of(name, runner, deadline);
+    }
     /// Success says that the local daemon took the request. Once values() shows it, every member
     /// has been sent it.
     [[nodiscard]] Status set(const std::string& node, const std::string& value,

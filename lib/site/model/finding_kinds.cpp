@@ -179,7 +179,8 @@ constexpr auto kinds = std::to_array<FindingKind>({
      "Run \"twinsite apply\", or choose \"failback\": \"manual\"."},
     {"home-beats-replica-quality", cluster, "Stale data may be promoted",
      "A location constraint is stronger than the difference between a good copy and a stale one.",
-     "Use a score well below the gap between a good and a doubtful copy, as \"twinsite apply\" does."},
+     "Use a score well below the gap between a good and a doubtful copy, as \"twinsite apply\" "
+     "does."},
     {"utilization-ignored", cluster, "Pacemaker ignores how much memory VMs need",
      "The property placement-strategy is not set, so hosts may be filled beyond their memory.",
      "Run \"twinsite apply\"."},

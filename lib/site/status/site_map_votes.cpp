@@ -51,9 +51,12 @@ std::string leases_sentence(const SiteMap& map) {
         const auto names = hosts_where(map, "", holds);
         return names.empty() ? "" : fmt::format("{}: {}", label, join(names, ", "));
     };
-    return part("leases", [](const auto& host) { return host.lease; }) +
-           part("; NONE", [](const auto& host) { return !host.lease && !host.dead; }) +
-           part("; proven dead", [](const auto& host) { return host.dead; });
+    std::vector<std::string> parts{
+        part("leases", [](const auto& host) { return host.lease; }),
+        part("NONE", [](const auto& host) { return !host.lease && !host.dead; }),
+        part("proven dead", [](const auto& host) { return host.dead; })};
+    std::erase(parts, "");
+    return join(parts, "; ");
 }
 
 std::string leads_sentence(const SiteMap& map) {
