@@ -20,7 +20,7 @@ find_package(fmt 9 REQUIRED)
 find_package(tl-expected REQUIRED)
 find_package(nlohmann_json 3.11 REQUIRED)
 
-foreach(folder base log xml process attrd block quorum arbiter http witness config hypervisor target mirror network power
+foreach(folder base log xml process attrd daemon block quorum arbiter http witness config hypervisor target mirror network power
         cluster site deploy backup)
   add_subdirectory(lib/${folder})
 endforeach()
@@ -29,6 +29,7 @@ foreach(agent vm mirror iscsi-target vip alert)
   add_subdirectory(agents/${agent})
 endforeach()
 add_subdirectory(arbiter)
+add_subdirectory(twinsited)
 add_subdirectory(fencing/api)
 add_subdirectory(fencing/arbiter)
 add_subdirectory(fencing/netpdu)

@@ -13,7 +13,7 @@ Exit run_rehearse(const Options& options, std::vector<std::string> words) {
     const fs::path built =
         fs::read_symlink("/proc/self/exe", none).replace_filename(installed.filename());
     words.insert(words.begin(), built.is_absolute() && fs::exists(built, none) ? built : installed);
-    Error error = process::hand_over_to(words);
+    Error error = process::hand_over_to(words.front(), words);
     if (error.kind == ErrorKind::not_found) {
         error = {ErrorKind::not_installed, "a rehearsal needs the package twinsite-lab: install it "
                                            "on a workstation, not on a node of the cluster"};

@@ -1,4 +1,4 @@
 twinsite_library(ocf SOURCES agent.cpp cib_comparison.cpp exit_code.cpp last_parameters.cpp metadata.cpp
-                             request.cpp roll_call.cpp
-                 LINK twinsite_attrd twinsite_base PRIVATE twinsite_log twinsite_process)
+                             node_daemon.cpp request.cpp roll_call.cpp
+                 LINK twinsite_attrd twinsite_base twinsite_daemon PRIVATE twinsite_log twinsite_process)
 target_compile_definitions(twinsite_ocf PRIVATE TWINSITE_VERSION="${PROJECT_VERSION}")

@@ -2,6 +2,7 @@
 
 #include "ocf/cib_comparison.hpp"
 #include "ocf/last_parameters.hpp"
+#include "ocf/node_daemon.hpp"
 #include "ocf/roll_call.hpp"
 
 #include <twinsite/base/text.hpp>
@@ -11,7 +12,6 @@
 #include <sys/stat.h>
 
 #include <algorithm>
-#include <array>
 #include <cstdio>
 #include <exception>
 
@@ -39,35 +39,25 @@ bool offers(const Description& description, std::string_view action) {
                        [&](const ActionSpec& spec) { return spec.name == action; });
 }
 
-void print_reason(const std::string& reason, const Environment& environment) {
-    if (reason.empty()) {
-        return;
-    }
-    log::notice("{}", reason);
-    const auto prefix = environment.find("OCF_EXIT_REASON_PREFIX");
-    fmt::print(stderr, "{}{}\n", prefix == environment.end() ? "ocf-exit-reason:" : prefix->second,
-               one_line(reason, reason_limit));
-}
-
 int finish(const Outcome& outcome, const Environment& environment) {
-    print_reason(outcome.reason, environment);
-    return static_cast<int>(outcome.code);
+    if (!outcome.reason.empty()) {
+        log::notice("{}", outcome.reason);
+    }
+    return exit_code_with_reason(outcome, environment);
 }
 
 /// Never at the cost of bad news.
 void call_the_roll(const Request& request, const Outcome& outcome, const Clock& clock) {
     constexpr Milliseconds timeout{3000};
-    if (request.action != "monitor" || request.probe || !request.is_from_pacemaker()) {
+    if (request.action != "monitor" || request.probe || request.unrecorded ||
+        !request.is_from_pacemaker()) {
         return;
     }
     process::SystemCommandRunner runner;
     const RollCall call{request.node(), "/run/twinsite/roll-call", runner, clock};
     call.answer(request.resource());
-    using enum ExitCode;
-    constexpr std::array running{success, running_promoted, degraded, degraded_promoted};
     const auto has_time = [&] {
-        return std::ranges::count(running, outcome.code) > 0 &&
-               request.deadline.left(clock) > timeout;
+        return is_running(outcome.code) && request.deadline.left(clock) > timeout;
     };
     // What fails is due again soon.
     if (has_time()) {
@@ -86,16 +76,16 @@ Outcome perform(const Description& description, std::string_view action,
     if (!request) {
         return Outcome::of(request.error());
     }
+    const Announcement announcement(description.name, *request, clock);
     const ActionTable table = factory(*request);
-    for (const auto& [name, act] : table) {
-        if (name == action) {
-            Outcome outcome = act();
-            call_the_roll(*request, outcome, clock);
-            return outcome;
-        }
-    }
-    return Outcome::of(ExitCode::unimplemented,
-                       fmt::format("action {} is not implemented", action));
+    const auto row = std::ranges::find(table, action, &ActionTable::value_type::first);
+    Outcome outcome = row != table.end()
+                          ? row->second()
+                          : Outcome::of(ExitCode::unimplemented,
+                                        fmt::format("action {} is not implemented", action));
+    announcement.end(outcome);
+    call_the_roll(*request, outcome, clock);
+    return outcome;
 }
 
 log::Options log_options(const Description& description, const Environment& environment) {
@@ -116,6 +106,16 @@ Outcome outcome_of(const Status& status) {
     return status ? Outcome::ok() : Outcome::of(status.error());
 }
 
+int exit_code_with_reason(const Outcome& outcome, const Environment& environment) {
+    if (!outcome.reason.empty()) {
+        const auto prefix = environment.find("OCF_EXIT_REASON_PREFIX");
+        fmt::print(stderr, "{}{}\n",
+                   prefix == environment.end() ? "ocf-exit-reason:" : prefix->second,
+                   one_line(outcome.reason, reason_limit));
+    }
+    return static_cast<int>(outcome.code);
+}
+
 int run(const Description& description, int argc, const char* const* argv,
         const AgentFactory& factory) {
     const std::string_view action = argc > 1 ? argv[1] : "";
@@ -127,12 +127,15 @@ int run(const Description& description, int argc, const char* const* argv,
         fmt::print("{}", usage(description));
         return static_cast<int>(ExitCode::success);
     }
+    const Environment given = process_environment();
+    if (const auto failure = failure_to_report(action, given)) {
+        return exit_code_with_reason(*failure, given);
+    }
     if (!offers(description, action)) {
         fmt::print(stderr, "{}", usage(description));
         return static_cast<int>(ExitCode::unimplemented);
     }
     ::umask(S_IWGRP | S_IWOTH); // what an agent keeps, nobody else may write
-    const Environment given = process_environment();
     const log::Session session(log_options(description, given));
     const LastParameters last(description, given);
     const Environment environment = last.completed(action, given);

@@ -6,9 +6,11 @@
 #include "ocf/request.hpp"
 
 #include <twinsite/base/result.hpp>
+#include <twinsite/daemon/protocol.hpp>
 
 #include <cstddef>
 #include <functional>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -22,6 +24,7 @@ inline constexpr std::size_t reason_limit = 128;
 struct Outcome {
     ExitCode code = ExitCode::success;
     std::string reason;
+    std::optional<daemon::Guest> guest{}; ///< of a monitor that saw one, for twinsited
 
     static Outcome ok() { return {}; }
     static Outcome of(ExitCode code, std::string reason = {}) { return {code, std::move(reason)}; }
@@ -30,6 +33,9 @@ struct Outcome {
 
 /// success, or the error's exit code and message.
 Outcome outcome_of(const Status& status);
+
+/// Prints the reason for Pacemaker, and logs nothing.
+int exit_code_with_reason(const Outcome& outcome, const Environment& environment);
 
 using Action = std::function<Outcome()>;
 using ActionTable = std::vector<std::pair<std::string, Action>>;

@@ -20,6 +20,12 @@ enum class ExitCode : int {
     degraded_promoted = 191,
 };
 
+/// Whether a monitor that ends so has found the resource at work.
+constexpr bool is_running(ExitCode code) {
+    return code == ExitCode::success || code == ExitCode::running_promoted ||
+           code == ExitCode::degraded || code == ExitCode::degraded_promoted;
+}
+
 /// What Pacemaker should do about an error of this kind.
 ExitCode exit_code_of(ErrorKind kind);
 

@@ -9,7 +9,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <array>
 #include <system_error>
 
 namespace twinsite::ocf {
@@ -18,20 +17,8 @@ namespace {
 
 constexpr std::string_view prefix = "OCF_RESKEY_";
 
-std::string value_in(const Environment& environment, std::string_view name) {
-    const auto found = environment.find(name);
-    return found == environment.end() ? std::string() : found->second;
-}
-
 bool is_one_of(std::string_view action, std::initializer_list<std::string_view> names) {
     return std::find(names.begin(), names.end(), action) != names.end();
-}
-
-bool runs(int exit_code) {
-    constexpr std::array running{ExitCode::success, ExitCode::running_promoted, ExitCode::degraded,
-                                 ExitCode::degraded_promoted};
-    return std::find(running.begin(), running.end(), static_cast<ExitCode>(exit_code)) !=
-           running.end();
 }
 
 } // namespace
@@ -89,7 +76,7 @@ void LastParameters::note(std::string_view action, int exit_code,
     std::error_code ignored;
     if (action == "stop" && exit_code == static_cast<int>(ExitCode::success)) {
         remove_file(file_);
-    } else if (runs(exit_code) && is_identified_by(environment) &&
+    } else if (is_running(static_cast<ExitCode>(exit_code)) && is_identified_by(environment) &&
                (is_one_of(action, {"start", "migrate_from", "reload-agent"}) ||
                 (action == "monitor" && !std::filesystem::exists(file_, ignored)))) {
         keep(environment);

@@ -1,6 +1,7 @@
 #include "ocf/request.hpp"
 
 #include <twinsite/base/text.hpp>
+#include <twinsite/daemon/protocol.hpp>
 #include <twinsite/log/log.hpp>
 
 #include <fmt/format.h>
@@ -16,14 +17,8 @@ namespace {
 constexpr Milliseconds default_timeout{20000};
 constexpr std::size_t value_limit = 65536;
 
-const std::string& lookup(const Environment& environment, std::string_view name) {
-    static const std::string none;
-    const auto found = environment.find(name);
-    return found == environment.end() ? none : found->second;
-}
-
 Milliseconds timeout_of(const Environment& environment) {
-    const std::string& text = lookup(environment, "OCF_RESKEY_CRM_meta_timeout");
+    const std::string& text = value_in(environment, "OCF_RESKEY_CRM_meta_timeout");
     const auto value = parse_integer(text, 1, 86'400'000);
     return value ? Milliseconds(*value) : default_timeout;
 }
@@ -83,6 +78,12 @@ Status take_parameter(Values& values, const Parameter& parameter, const std::str
 
 } // namespace
 
+const std::string& value_in(const Environment& environment, std::string_view name) {
+    static const std::string none;
+    const auto found = environment.find(name);
+    return found == environment.end() ? none : found->second;
+}
+
 Environment process_environment() {
     Environment all;
     for (char** variable = environ; *variable != nullptr; ++variable) {
@@ -119,7 +120,7 @@ std::string_view Request::resource() const {
 }
 
 std::string_view Request::meta(std::string_view name) const {
-    return lookup(environment, fmt::format("OCF_RESKEY_CRM_meta_{}", name));
+    return value_in(environment, fmt::format("OCF_RESKEY_CRM_meta_{}", name));
 }
 
 std::string Request::node() const {
@@ -139,7 +140,7 @@ Result<Request> parse_request(const Description& description, std::string_view a
                               const Environment& environment, const Clock& clock) {
     const Milliseconds timeout = timeout_of(environment);
     Request request{.action = std::string(action),
-                    .instance = lookup(environment, "OCF_RESOURCE_INSTANCE"),
+                    .instance = value_in(environment, "OCF_RESOURCE_INSTANCE"),
                     .values = Values(description),
                     .timeout = timeout,
                     .deadline = Deadline::after(clock, timeout - margin(timeout)),
@@ -148,13 +149,14 @@ Result<Request> parse_request(const Description& description, std::string_view a
         request.instance = description.name;
     }
     request.check_level = static_cast<unsigned>(
-        parse_integer(lookup(environment, "OCF_CHECK_LEVEL"), 0, 100).value_or(0));
+        parse_integer(value_in(environment, "OCF_CHECK_LEVEL"), 0, 100).value_or(0));
     const auto interval = request.meta("interval");
     request.probe = action == "monitor" && (interval.empty() || interval == "0");
+    request.unrecorded = environment.contains(std::string("OCF_RESKEY_") + daemon::check_parameter);
 
     const bool lenient = action == "stop";
     for (const Parameter& parameter : description.parameters) {
-        const std::string& given = lookup(environment, "OCF_RESKEY_" + parameter.name);
+        const std::string& given = value_in(environment, "OCF_RESKEY_" + parameter.name);
         TRY(take_parameter(request.values, parameter, given, lenient));
     }
     return request;

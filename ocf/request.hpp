@@ -20,6 +20,14 @@ using Environment = std::map<std::string, std::string, std::less<>>;
 /// A copy of this process's environment.
 Environment process_environment();
 
+/// "" when it is not set.
+[[nodiscard]] const std::string& value_in(const Environment& environment, std::string_view name);
+
+/// Not run by hand. Pacemaker's programs set PCMK_service (crm_log_preinit, 2.1.5 to 3.0.2).
+[[nodiscard]] inline bool is_from_pacemaker(const Environment& environment) {
+    return environment.contains("PCMK_service");
+}
+
 /// Parameter values after defaults and validation.
 class Values {
 public:
@@ -51,8 +59,10 @@ struct Request {
     Values values;
     unsigned check_level = 0; ///< OCF_CHECK_LEVEL of a monitor or validate-all
     bool probe = false;       ///< a monitor with interval 0
-    Milliseconds timeout;     ///< what Pacemaker gives the action before it kills it
-    Deadline deadline;        ///< when the agent itself gives up: earlier, to leave a reason
+    /// A monitor that twinsited asked for: what it finds reaches Pacemaker only if it is a failure.
+    bool unrecorded = false;
+    Milliseconds timeout; ///< what Pacemaker gives the action before it kills it
+    Deadline deadline;    ///< when the agent itself gives up: earlier, to leave a reason
     Environment environment;
 
     /// The resource's name without a clone's ":N".
@@ -61,8 +71,7 @@ struct Request {
     [[nodiscard]] std::string_view meta(std::string_view name) const;
     /// This node's name in the cluster; the host name outside one.
     [[nodiscard]] std::string node() const;
-    /// Not run by hand. Pacemaker's programs set PCMK_service (crm_log_preinit, 2.1.5 to 3.0.2).
-    [[nodiscard]] bool is_from_pacemaker() const { return environment.contains("PCMK_service"); }
+    [[nodiscard]] bool is_from_pacemaker() const { return ocf::is_from_pacemaker(environment); }
     [[nodiscard]] NotifyList notify_list(std::string_view name) const;
 };
 

@@ -107,7 +107,8 @@ std::optional<std::string> about_resource(const Event& event, const site::Topolo
         return event.task == "monitor" && !event.recurring
                    ? std::nullopt // it was looked for where it should not run
                    : std::optional(fmt::format("{} failed on {} ({}): {}", name, event.node,
-                                               event.task, why));
+                                               event.task == "asyncmon" ? "monitor" : event.task,
+                                               why));
     }
     const std::string home = topology == nullptr ? "" : home_left(event, *topology);
     if (home.empty()) {

@@ -74,7 +74,8 @@ ocf::ActionTable MirrorAgent::actions(const ocf::Request& request) {
             {"stop", [this] { return stop(); }},
             {"promote", [this] { return promote(); }},
             {"demote", [this] { return demote(); }},
-            {"monitor", [this, recurring = !request.probe] { return monitor(recurring); }},
+            {"monitor", [this, recurring = !request.probe,
+                         recorded = !request.unrecorded] { return monitor(recurring, recorded); }},
             {"notify", [this, type, operation] { return notify(type, operation); }},
             {"reload-agent", [this] { return reload(); }},
             {"validate-all", [this, check_level] { return validate(check_level); }}};
@@ -137,7 +138,7 @@ Result<Observation> MirrorAgent::look() {
     return seen;
 }
 
-Outcome MirrorAgent::monitor(bool recurring) {
+Outcome MirrorAgent::monitor(bool recurring, bool recorded) {
     const auto seen = look();
     if (!seen) {
         return Outcome::of(seen.error());
@@ -170,7 +171,8 @@ Outcome MirrorAgent::monitor(bool recurring) {
         log::warning("{}: score {}: {}", settings_.resource, score_text(now.score), reason);
     }
     const ExitCode code = code_of(now.state);
-    const bool silent = adapters_.caretaker.must_be_told_anew(reason) || reason.empty();
+    const bool silent =
+        (recorded && adapters_.caretaker.must_be_told_anew(reason)) || reason.empty();
     return Outcome::of(silent ? code : degraded(code), reason);
 }
 

@@ -43,7 +43,7 @@ public:
     ocf::Outcome demote();
     /// RECURRING: Pacemaker repeats it. It then never calls a promoted copy degraded because its
     /// peer is away (decision 0084).
-    ocf::Outcome monitor(bool recurring = false);
+    ocf::Outcome monitor(bool recurring = false, bool recorded = true);
     /// TYPE pre or post, OPERATION start, stop, promote or demote: what happened to some replica.
     ocf::Outcome notify(std::string_view type, std::string_view operation);
     ocf::Outcome reload();

@@ -189,7 +189,8 @@ Outcome VipAgent::check_guard(const Settings& settings, const Observation& seen)
         log::notice("the background process is gone: starting it again");
         leave_guard(adapters_, *record, watch_plan(settings, 0));
     }
-    if (const auto report = adapters_.guard.take_report()) {
+    // A report is taken once: by a monitor that Pacemaker hears.
+    if (const auto report = request_.unrecorded ? std::nullopt : adapters_.guard.take_report()) {
         return Outcome::of(settings.conflict_fails ? ExitCode::error : ExitCode::degraded,
                            text_of(*report));
     }

@@ -1,8 +1,12 @@
 twinsite_library(
   vm_agent
-  SOURCES around_start.cpp checks.cpp context.cpp description.cpp disk_outage.cpp disks.cpp guest_health.cpp
+  SOURCES around_start.cpp checks.cpp context.cpp description.cpp disk_outage.cpp disks.cpp evidence.cpp guest_health.cpp
           handover.cpp identification.cpp judge.cpp migrate.cpp migration_file.cpp newest_data.cpp
           own_attributes.cpp resource_identity.cpp saving.cpp settings.cpp start.cpp state_file.cpp stop.cpp
           stop_ladder.cpp storage_loss.cpp storage_watch.cpp vm_agent.cpp
   LINK twinsite_ocf twinsite_hypervisor twinsite_log twinsite_process twinsite_xml)
-twinsite_program(agent_vm OUTPUT vm DESTINATION ${TWINSITE_AGENT_DIR} SOURCES main.cpp LINK twinsite_vm_agent)
+twinsite_program(vm_agent_proper OUTPUT vm-agent DESTINATION ${CMAKE_INSTALL_LIBEXECDIR}/twinsite SOURCES main.cpp
+                 LINK twinsite_vm_agent)
+twinsite_program(agent_vm OUTPUT vm DESTINATION ${TWINSITE_AGENT_DIR} SOURCES front.cpp LINK twinsite_vm_agent)
+target_compile_definitions(agent_vm PRIVATE TWINSITE_VM_AGENT="${CMAKE_INSTALL_FULL_LIBEXECDIR}/twinsite/vm-agent")
+add_dependencies(agent_vm vm_agent_proper)

@@ -3,6 +3,7 @@
 #include "agents/vm/checks.hpp"
 #include "agents/vm/context.hpp"
 #include "agents/vm/disks.hpp"
+#include "agents/vm/evidence.hpp"
 #include "agents/vm/identification.hpp"
 #include "agents/vm/saving.hpp"
 #include "agents/vm/storage_watch.hpp"
@@ -11,10 +12,38 @@
 
 namespace twinsite::vm {
 
+namespace {
+
+/// Its storage, its disks and the guest's own health.
+ocf::Outcome look_closer(const Context& context, const Definition& definition,
+                         const Observation& seen) {
+    const Deadline& deadline = context.request.deadline;
+    Judgement judgement = judge(seen);
+    if (judgement.resumable) {
+        judgement = resume_if_disks_answer(context, definition, judgement, deadline);
+    }
+    judgement = watch_storage(context, definition, seen, judgement, deadline);
+    const bool runs =
+        judgement.verdict == Verdict::healthy || judgement.verdict == Verdict::degraded;
+    if (runs && seen.daemon == Answer::present) {
+        // Also of a guest that is not well: its host may be the next to fail.
+        ocf::Outcome disks = check_disks(context, definition, deadline);
+        if (judgement.verdict == Verdict::healthy) {
+            ocf::Outcome health =
+                check_health(context, definition, context.request.check_level, deadline);
+            return health.code == ocf::ExitCode::success ? disks : health;
+        }
+    }
+    return outcome_of(judgement);
+}
+
+} // namespace
+
 VmAgent::VmAgent(const ocf::Request& request, Settings settings, Adapters adapters)
     : context_{std::move(adapters), request, std::move(settings)} {}
 
 ocf::Outcome VmAgent::monitor() {
+    Evidence evidence(context_);
     const auto definition = read_definition(context_.settings.config);
     Result<std::optional<DomainIdentity>> identity;
     if (definition) {
@@ -30,17 +59,16 @@ ocf::Outcome VmAgent::monitor() {
         // Nothing here carries this resource's name, and nothing was started for it since boot.
         return ocf::Outcome::of(ocf::ExitCode::not_running, definition.error().message);
     }
+    evidence.before_look_at(**identity);
     const Deadline settle = context_.request.deadline.within(
         context_.clock, context_.request.deadline.left(context_.clock) / 2);
     const Observation seen = observe_settled(context_, **identity, settle, false);
-    Judgement judgement = judge(seen);
-    const bool stopped = judgement.verdict == Verdict::stopped;
-    const auto other = other_self(context_, **identity, definition ? &*definition : nullptr, seen,
-                                  context_.request.deadline);
+    const Definition* file = definition ? &*definition : nullptr;
+    const auto other = other_self(context_, **identity, file, seen, context_.request.deadline);
     if (other && *other) {
         return ocf::Outcome::of(ocf::ExitCode::error, runs_as(**other).message);
     }
-    if (!other && stopped) {
+    if (!other && is_gone(seen)) {
         return ocf::Outcome::of(ocf::ExitCode::error, other.error().message);
     }
     if (other) {
@@ -48,26 +76,9 @@ ocf::Outcome VmAgent::monitor() {
     }
     // A probe only asks whether it runs. It resumes nothing either: that guest may be running
     // elsewhere by now, and its memory be older than its disks.
-    if (judgement.resumable && definition && !context_.request.probe) {
-        judgement =
-            resume_if_disks_answer(context_, *definition, judgement, context_.request.deadline);
-    }
-    if (definition && !context_.request.probe) {
-        judgement =
-            watch_storage(context_, *definition, seen, judgement, context_.request.deadline);
-    }
-    const bool runs =
-        judgement.verdict == Verdict::healthy || judgement.verdict == Verdict::degraded;
-    if (runs && seen.daemon == Answer::present && definition && !context_.request.probe) {
-        // Also of a guest that is not well: its host may be the next to fail.
-        ocf::Outcome disks = check_disks(context_, *definition, context_.request.deadline);
-        if (judgement.verdict == Verdict::healthy) {
-            ocf::Outcome health = check_health(context_, *definition, context_.request.check_level,
-                                               context_.request.deadline);
-            return health.code == ocf::ExitCode::success ? disks : health;
-        }
-    }
-    return outcome_of(judgement);
+    const bool thorough = definition && !context_.request.probe;
+    return evidence.added_to(
+        thorough ? look_closer(context_, *definition, seen) : outcome_of(judge(seen)), file, seen);
 }
 
 ocf::Outcome VmAgent::validate_all() {

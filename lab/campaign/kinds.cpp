@@ -113,6 +113,9 @@ Names the_witness(const SitePlan& plan) {
 Names every_arbiter(const SitePlan& plan) {
     return plan.arbitrated ? each_with(plan.node_names, {"twinsite-arbiter"}) : Names{};
 }
+Names every_node_daemon(const SitePlan& plan) {
+    return each_with(plan.node_names, {"twinsited"});
+}
 Names the_etcd(const SitePlan& plan) {
     return plan.arbitrated ? Names{"witness:etcd"} : Names{};
 }
@@ -269,6 +272,11 @@ const std::vector<FaultKind> kinds{
              f, fmt::format("twinsite resolve {} --keep {} --yes", first_of(what), rest_of(what)));
      },
      nothing},
+    {"twinsited-killed", 6, 0, 0, every_node_daemon,
+     [](const Fault& f) { return signal_daemon(f, "KILL"); }, nothing},
+    {"twinsited-stopped", 6, 2, 20, every_node_daemon,
+     [](const Fault& f) { return signal_daemon(f, "STOP"); },
+     [](const Fault& f) { return signal_daemon(f, "CONT"); }},
     {"arbiter-killed", 5, 0, 0, every_arbiter,
      [](const Fault& f) { return signal_daemon(f, "KILL"); }, nothing},
     {"arbiter-stopped", 5, 2, 20, every_arbiter,

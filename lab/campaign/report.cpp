@@ -10,9 +10,9 @@ namespace twinsite::lab {
 
 namespace {
 
-constexpr Finding::Kind finding_kinds[] = {Finding::Kind::lost, Finding::Kind::twice,
-                                           Finding::Kind::io_error, Finding::Kind::disk,
-                                           Finding::Kind::hand};
+constexpr Finding::Kind finding_kinds[] = {Finding::Kind::lost,          Finding::Kind::twice,
+                                           Finding::Kind::io_error,      Finding::Kind::disk,
+                                           Finding::Kind::false_failure, Finding::Kind::hand};
 
 /// One guest over all rounds.
 std::map<std::string, GuestReport> totals(const Campaign& campaign) {

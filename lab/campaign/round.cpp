@@ -3,9 +3,13 @@
 #include "lab/campaign/disks.hpp"
 #include "lab/campaign/player.hpp"
 
+#include <twinsite/base/file.hpp>
+#include <twinsite/base/text.hpp>
+
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <set>
 
 namespace twinsite::lab {
 
@@ -31,6 +35,44 @@ void judge_guests(Stage& stage, TimePoint began, RoundResult& result) {
     }
 }
 
+/// Each failure that a node's twinsited has told Pacemaker of since the lab came up.
+std::multiset<std::string> told_failures(const SitePlan& plan) {
+    std::multiset<std::string> told;
+    for (const std::string& node : plan.node_names) {
+        const std::string log =
+            read_file(LabControl::state_folder() / "node" / node / "twinsited.log").value_or("");
+        for (const std::string_view line : lines(log)) {
+            if (line.find(" has failed: ") != std::string_view::npos) {
+                told.insert(fmt::format("{}: {}", node, line));
+            }
+        }
+    }
+    return told;
+}
+
+/// No fault but one ends a guest on a host that lives on. An address is given up by its guard when
+/// another host has it by now.
+void judge_daemons(const SitePlan& plan, const std::multiset<std::string>& before,
+                   RoundResult& result) {
+    std::vector<std::string> told;
+    std::ranges::set_difference(told_failures(plan), before, std::back_inserter(told));
+    for (const std::string& line : told) {
+        const auto says = [&](const std::string& words) {
+            return line.find(words) != std::string::npos;
+        };
+        const bool deserved =
+            says("after this node was frozen") ||
+            std::ranges::any_of(result.faults, [&](const Fault& fault) {
+                return fault.kind == "guest-killed" && says(fmt::format(" vm_{} ", fault.target));
+            });
+        if (deserved) {
+            result.notes.push_back(line);
+        } else {
+            result.findings.push_back({Finding::Kind::false_failure, line});
+        }
+    }
+}
+
 } // namespace
 
 std::string_view name_of(Finding::Kind kind) {
@@ -43,6 +85,8 @@ std::string_view name_of(Finding::Kind kind) {
         return "I/O errors";
     case Finding::Kind::disk:
         return "missing on disk";
+    case Finding::Kind::false_failure:
+        return "false failures";
     case Finding::Kind::hand:
         return "a hand needed";
     }
@@ -66,6 +110,7 @@ RoundResult play_round(Stage& stage, const std::vector<Fault>& faults, Milliseco
     const TimePoint began = stage.now();
     RoundResult result;
     result.faults = faults;
+    const auto told_before = told_failures(stage.plan());
     Player player(stage);
     player.strike(faults);
     const TimePoint repaired = stage.now();
@@ -83,6 +128,7 @@ RoundResult play_round(Stage& stage, const std::vector<Fault>& faults, Milliseco
     }
     judge_guests(stage, began, result);
     result.notes = player.notes();
+    judge_daemons(stage.plan(), told_before, result);
     result.seconds = seconds_between(began, stage.now());
     return result;
 }

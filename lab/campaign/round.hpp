@@ -12,7 +12,7 @@
 namespace twinsite::lab {
 
 struct Finding {
-    enum class Kind { lost, twice, io_error, disk, hand };
+    enum class Kind { lost, twice, io_error, disk, false_failure, hand };
 
     Kind kind;
     std::string text;

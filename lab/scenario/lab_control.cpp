@@ -107,7 +107,7 @@ void LabControl::keep_logs(const std::filesystem::path& folder,
         std::filesystem::copy_file(state_folder() / "console" / (node + ".log"),
                                    folder / (node + ".console.log"),
                                    std::filesystem::copy_options::overwrite_existing, ignored);
-        for (const char* log : {"sbd.log", "arbiter.log"}) {
+        for (const char* log : {"sbd.log", "arbiter.log", "twinsited.log"}) {
             std::filesystem::copy_file(state_folder() / "node" / node / log,
                                        folder / (node + "." + log),
                                        std::filesystem::copy_options::overwrite_existing, ignored);

@@ -16,7 +16,7 @@ libvirt-daemon-system libvirt-daemon-driver-qemu libvirt-clients qemu-system-x86
 drbd-utils tgt targetcli-fb dbus open-iscsi libiscsi-bin lvm2 thin-provisioning-tools fio
 resource-agents fence-agents snmp snmpd libxml2-utils
 kmod iproute2 ethtool iputils-ping iputils-arping procps psmisc openssh-server tini iptables tcpdump strace bc jq python3
-libsnmp40 libnl-route-3-200 libqb100 libcurl4 libasan8 libubsan1
+libsnmp40 libnl-route-3-200 libqb100 libcurl4 libmicrohttpd12 libasan8 libubsan1
 busybox-static qemu-guest-agent openssl
 """.split()
 

@@ -85,4 +85,19 @@ std::string csv_line(const std::vector<std::string>& cells) {
     return line + "\r\n";
 }
 
+std::string prometheus_label(std::string_view text) {
+    std::string out;
+    for (const char c : text) {
+        if (c == '\\' || c == '"') {
+            out += '\\';
+            out += c;
+        } else if (c == '\n') {
+            out += "\\n";
+        } else {
+            out += c;
+        }
+    }
+    return out;
+}
+
 } // namespace twinsite

@@ -8,7 +8,12 @@ twinsite_library(cluster SOURCES configuration.cpp quorum.cpp scheduler.cpp simu
                  LINK twinsite_base twinsite_process twinsite_site
                  PRIVATE PkgConfig::pacemaker_cib PkgConfig::libxml2 PkgConfig::cmap PkgConfig::votequorum
                          PkgConfig::corosync_common)
+# Apart, so that the command does not load the executor's library.
+pkg_check_modules(pacemaker_lrmd REQUIRED IMPORTED_TARGET pacemaker-lrmd glib-2.0)
+twinsite_library(executor SOURCES executor.cpp LINK twinsite_base
+                 PRIVATE PkgConfig::pacemaker_lrmd PkgConfig::pacemaker_cib PkgConfig::libxml2)
 # Pacemaker's headers are C; their habits are not ours to mend.
 get_target_property(directories PkgConfig::pacemaker_cib INTERFACE_INCLUDE_DIRECTORIES)
 target_include_directories(twinsite_cluster SYSTEM PRIVATE ${directories})
-set_target_properties(twinsite_cluster PROPERTIES DISABLE_PRECOMPILE_HEADERS ON) # Pacemaker brings -pthread
+target_include_directories(twinsite_executor SYSTEM PRIVATE ${directories})
+set_target_properties(twinsite_cluster twinsite_executor PROPERTIES DISABLE_PRECOMPILE_HEADERS ON) # Pacemaker brings -pthread

@@ -186,6 +186,11 @@ bool is_guest(std::string_view command_line, const DomainIdentity& identity) {
     return same_name;
 }
 
+bool is_meant_to_live(const fs::path& status_file, pid_t process) {
+    const auto entry = read_status_file(status_file);
+    return entry && entry->process == process && entry->at_rest;
+}
+
 // What hangs in the kernel may hold its command line locked: each look has its time.
 
 std::optional<GuestProcess> QemuProcesses::glance(const DomainIdentity& identity) {

@@ -62,6 +62,11 @@ Result<std::optional<GuestProcess>> absent_or(const Error& error) {
 
 } // namespace
 
+Result<GuestProcess> process_with_id(pid_t process) {
+    return GuestProcess{
+        process, state_in(TRY(read_file(fs::path("/proc") / std::to_string(process) / "stat")))};
+}
+
 ProcessFolder::ProcessFolder(fs::path proc, pid_t pid)
     : proc_(std::move(proc))
     , folder_(proc_ / std::to_string(pid))

@@ -73,11 +73,13 @@ std::optional<StatusEntry> read_status_file(const std::filesystem::path& file) {
         return std::nullopt;
     }
     const auto pid = parse_integer(status.attribute("pid"), 2, INT32_MAX);
+    const std::string state = status.attribute("state");
     return StatusEntry{
         .identity = *identity,
         .process = static_cast<pid_t>(pid.value_or(-1)),
         .process_owner = process_owner(domain),
-        .marked_for = domain.child("metadata").child("resource", mark_namespace).attribute("name")};
+        .marked_for = domain.child("metadata").child("resource", mark_namespace).attribute("name"),
+        .at_rest = (state == "running" || state == "paused") && !status.child("job")};
 }
 
 std::vector<StatusEntry> read_status_files(const std::filesystem::path& folder) {

@@ -18,6 +18,7 @@ struct StatusEntry {
     pid_t process = -1;                 ///< -1 when the file does not say
     std::optional<uid_t> process_owner; ///< by the domain's DAC label, when it has one
     std::string marked_for;             ///< a resource, as mark_name() writes it; "" for none
+    bool at_rest = false;               ///< running or paused, and libvirt has no job with it
 };
 std::optional<StatusEntry> read_status_file(const std::filesystem::path& file);
 std::vector<StatusEntry> read_status_files(const std::filesystem::path& folder);

@@ -104,19 +104,26 @@ Status SystemStorageProbe::probe(const Definition& definition, const Disk& disk,
 
 Result<std::optional<Milliseconds>> SystemStorageProbe::silence(const Definition& definition,
                                                                 pid_t guest) {
-    std::set<std::uint16_t> ports;
-    unsigned disks = 0;
+    return iscsi_silence(iscsi_ports(definition), guest);
+}
+
+std::vector<std::uint16_t> iscsi_ports(const Definition& definition) {
+    std::vector<std::uint16_t> ports;
     for (const Disk& disk : definition.disks) {
         if (disk.kind == DiskKind::iscsi && !disk.optional && !disk.hosts.empty()) {
-            ++disks;
-            ports.insert(disk.hosts.front().port == 0 ? iscsi_port : disk.hosts.front().port);
+            ports.push_back(disk.hosts.front().port == 0 ? iscsi_port : disk.hosts.front().port);
         }
     }
-    if (disks == 0) {
+    return ports;
+}
+
+Result<std::optional<Milliseconds>> iscsi_silence(const std::vector<std::uint16_t>& ports,
+                                                  pid_t guest) {
+    if (ports.empty()) {
         return Milliseconds(0);
     }
-    return OutgoingConnections::watch_servers(guest, ports)
-        .map([disks](const ServerSilence& heard) {
+    return OutgoingConnections::watch_servers(guest, {ports.begin(), ports.end()})
+        .map([disks = ports.size()](const ServerSilence& heard) {
             return heard.connections < disks ? std::nullopt : std::optional(heard.longest);
         });
 }

@@ -13,6 +13,8 @@ namespace twinsite::log {
 
 namespace {
 
+constexpr const char* source = "log.cpp";
+
 // -1: no session, nothing is written.
 std::atomic<int> threshold{-1};
 Options current;
@@ -35,7 +37,8 @@ int priority(Level level) {
 }
 
 void open_target(const QbLibrary& qb, int target, int level) {
-    qb.filter_ctl(target, QB_LOG_FILTER_ADD, QB_LOG_FILTER_FILE, "*",
+    // Pacemaker's libraries speak through libqb too.
+    qb.filter_ctl(target, QB_LOG_FILTER_ADD, QB_LOG_FILTER_FILE, source,
                   static_cast<std::uint8_t>(level));
     qb.ctl(target, QB_LOG_CONF_ENABLED, QB_TRUE);
 }
@@ -88,8 +91,8 @@ void write(Level level, std::string_view message) {
     if (!initialized) {
         initialize(*qb);
     }
-    qb->from_external_source("twinsite", "log.cpp", "%s",
-                             static_cast<std::uint8_t>(priority(level)), 1, 0, line.c_str());
+    qb->from_external_source("twinsite", source, "%s", static_cast<std::uint8_t>(priority(level)),
+                             1, 0, line.c_str());
 }
 
 } // namespace twinsite::log

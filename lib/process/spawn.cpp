@@ -45,10 +45,10 @@ std::vector<char*> pointers_to(const std::vector<std::string>& words) {
 
 } // namespace
 
-Error hand_over_to(const std::vector<std::string>& argv) {
+Error hand_over_to(const std::string& program, const std::vector<std::string>& argv) {
     const std::vector<char*> words = pointers_to(argv);
-    ::execv(argv.front().c_str(), words.data());
-    return error_from_errno(errno, argv.front());
+    ::execv(program.c_str(), words.data());
+    return error_from_errno(errno, program);
 }
 
 Result<Pipe> make_pipe() {

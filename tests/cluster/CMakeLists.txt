@@ -25,6 +25,7 @@ target_compile_definitions(test_cluster_arbitrated PRIVATE TWINSITE_LAB_FOLDER="
                                                            TWINSITE_BUILD_FOLDER="${PROJECT_BINARY_DIR}")
 target_link_libraries(test_cluster_arbitrated PRIVATE nlohmann_json::nlohmann_json)
 twinsite_scenarios(cold_start LABEL scenarios TIMEOUT 2400 SOURCES cold_start_test.cpp)
+twinsite_scenarios(daemon LABEL scenarios TIMEOUT 2400 SOURCES daemon_test.cpp)
 twinsite_scenarios(deploy LABEL scenarios TIMEOUT 5400 SOURCES deploy_test.cpp empty_lab.cpp)
 twinsite_scenarios(systemd LABEL scenarios TIMEOUT 2400 SOURCES systemd_test.cpp empty_lab.cpp)
 twinsite_scenarios(weekly LABEL scenarios TIMEOUT 3000 SOURCES weekly_test.cpp empty_lab.cpp thin_lab.cpp)

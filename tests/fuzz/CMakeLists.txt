@@ -4,13 +4,14 @@
 file(GLOB sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/*.cpp)
 list(REMOVE_ITEM sources ${CMAKE_CURRENT_SOURCE_DIR}/replay_test.cpp)
 find_package(LibXml2 REQUIRED) # for private headers
-set(parts twinsite_block twinsite_cluster twinsite_config twinsite_fencing twinsite_hypervisor twinsite_iscsi_target_agent
+set(parts twinsite_block twinsite_cluster twinsite_config twinsite_daemon_service twinsite_fencing twinsite_hypervisor twinsite_iscsi_target_agent
           twinsite_mirror_agent twinsite_mirror_handler twinsite_network twinsite_ocf twinsite_power
           twinsite_site twinsite_target twinsite_vip twinsite_vm_agent twinsite_witness LibXml2::LibXml2)
 set(models TWINSITE_FUZZ_MODELS="${PROJECT_SOURCE_DIR}/fencing/netpdu/models")
 
 # What a target needs, where that is far less than everything: it is built sooner.
 set(parts_packets twinsite_network)
+set(parts_daemon twinsite_daemon_service)
 set(parts_kernel_log twinsite_block)
 set(parts_records twinsite_vip)
 set(parts_target_answers twinsite_target)

@@ -22,4 +22,7 @@ void append_escaped_attribute(std::string& out, std::string_view text);
 /// that begins like a formula: such a text gets an apostrophe in front.
 [[nodiscard]] std::string csv_line(const std::vector<std::string>& cells);
 
+/// TEXT as it may stand between the quotes of a label of Prometheus.
+[[nodiscard]] std::string prometheus_label(std::string_view text);
+
 } // namespace twinsite

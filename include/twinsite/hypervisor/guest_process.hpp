@@ -51,6 +51,12 @@ public:
     /// proves nothing.
     virtual std::optional<Definition> copied_from(const DomainIdentity& identity,
                                                   std::string_view resource) = 0;
+    /// Where the daemon keeps all that it knows of the active domain; it writes that file anew with
+    /// each change. Empty where there is none.
+    [[nodiscard]] virtual std::filesystem::path
+    status_file(const DomainIdentity& /*identity*/) const {
+        return {};
+    }
 };
 
 /// Where libvirt and the kernel tell about guests.
@@ -76,6 +82,9 @@ public:
     std::optional<DomainIdentity> find_marked(std::string_view resource) override;
     std::optional<Definition> copied_from(const DomainIdentity& identity,
                                           std::string_view resource) override;
+    [[nodiscard]] std::filesystem::path status_file(const DomainIdentity& identity) const override {
+        return folders_.pid_files / (identity.name + ".xml");
+    }
 
 private:
     GuestFolders folders_;
@@ -92,6 +101,13 @@ public:
     std::optional<Definition> copied_from(const DomainIdentity& identity,
                                           std::string_view resource) override;
 };
+
+/// Whether by its STATUS_FILE libvirt takes PROCESS for a guest that runs or is paused, and has no
+/// job with it: then the end of that process is not libvirt's doing. False when that is not known.
+bool is_meant_to_live(const std::filesystem::path& status_file, pid_t process);
+
+/// The process with this number, whatever it is. Errors: those of read_file().
+Result<GuestProcess> process_with_id(pid_t process);
 
 /// Whether a process with these arguments (NUL-separated, as in /proc/PID/cmdline) is this guest.
 bool is_guest(std::string_view command_line, const DomainIdentity& identity);

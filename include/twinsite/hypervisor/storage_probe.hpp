@@ -7,7 +7,9 @@
 
 #include <sys/types.h>
 
+#include <cstdint>
 #include <optional>
+#include <vector>
 
 namespace twinsite::hypervisor {
 
@@ -30,6 +32,13 @@ public:
     virtual Result<std::optional<Milliseconds>> silence(const Definition& definition,
                                                         pid_t guest) = 0;
 };
+
+/// The port of each iSCSI disk that the guest cannot do without.
+std::vector<std::uint16_t> iscsi_ports(const Definition& definition);
+
+/// StorageProbe::silence() of a guest with such disks.
+Result<std::optional<Milliseconds>> iscsi_silence(const std::vector<std::uint16_t>& ports,
+                                                  pid_t guest);
 
 /// Files and block devices: they can be opened, or are there and refuse only us. iSCSI: a login as
 /// the guest would do it, and the LUN is ready; without libiscsi, or with CHAP, the portal accepts

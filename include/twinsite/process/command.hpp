@@ -58,7 +58,7 @@ public:
 
 // For a command that another program carries out: terminal, signals and exit code become its.
 
-/// execv(3); ARGV begins with a path. Returns only when that fails, with the error of errno.
-Error hand_over_to(const std::vector<std::string>& argv);
+/// execv(3). Returns only when that fails, with the error of errno.
+Error hand_over_to(const std::string& program, const std::vector<std::string>& argv);
 
 } // namespace twinsite::process

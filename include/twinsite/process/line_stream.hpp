@@ -26,6 +26,8 @@ public:
 
     /// The next line; empty when none came within TIMEOUT. Error not_found: the program has ended.
     Result<std::optional<std::string>> next(Milliseconds timeout);
+    /// Readable when there is more; lines that were read already do not count.
+    [[nodiscard]] int descriptor() const { return output_.get(); }
 
 private:
     LineStream(pid_t pid, FileDescriptor output)

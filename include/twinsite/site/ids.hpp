@@ -28,6 +28,11 @@ inline constexpr std::string_view mirror_fence_prefix = "twinsite-mirror-fence-"
 inline constexpr std::string_view drain_prefix = "twinsite-drain-";
 /// The node attribute of one that is drained, and keeps its mirrors.
 inline constexpr const char* drained_attribute = "twinsite-drained";
+/// The rules by which VMs and LUNs prefer hosts that are not red.
+inline constexpr std::string_view health_prefix = "twinsite-health-";
+/// Node attributes of twinsited's: "yellow" or "red", and why. A host that is well has neither.
+inline constexpr std::string_view health_attribute = "#health-twinsite";
+inline constexpr std::string_view health_reason_attribute = "twinsite-health";
 /// Whether a constraint or fencing level of this id is rendered from the topology.
 bool is_rendered_constraint(std::string_view id);
 /// Whether a constraint is a promotion ban of DRBD's handler: ours, or the one DRBD ships.

@@ -198,6 +198,8 @@ struct Policy {
     bool overflow = true;
     /// A VM leaves a host that lost its storage network, when another host has it.
     bool leave_without_storage = true;
+    /// VMs and LUNs leave a host whose health is red, as far as others can take them.
+    bool drain_unhealthy = false;
     std::int64_t cpu_overcommit = 0; ///< CPUs of VMs for each one of a host; 0: not counted
     bool operator==(const Policy&) const = default;
 };

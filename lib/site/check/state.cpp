@@ -49,6 +49,23 @@ void check_nodes(const Topology& topology, const ClusterState& state,
     }
 }
 
+void check_health(const ClusterState& state, std::vector<Finding>& findings) {
+    for (const NodeState& live : state.nodes) {
+        const auto level = live.attributes.find(std::string(health_attribute));
+        const auto reason = live.attributes.find(std::string(health_reason_attribute));
+        if (live.online && level != live.attributes.end() && !level->second.empty()) {
+            findings.push_back(
+                {"node-unhealthy", Severity::warning, live.name,
+                 fmt::format("its health is {}: {}", printable(level->second),
+                             reason == live.attributes.end() ? "no reason is given"
+                                                             : printable(reason->second, 200)),
+                 fmt::format("On {}, \"twinsited status\" says more. After the repair: \"systemctl "
+                             "reload twinsited\".",
+                             live.name)});
+        }
+    }
+}
+
 /// Pacemaker's own number for what it can do; each node tells it when it joins.
 void check_versions(const ClusterState& state, std::vector<Finding>& findings) {
     std::map<std::string, std::vector<std::string>> nodes_by_version;
@@ -153,6 +170,7 @@ void check_mirror(const LunEntry& lun, const ClusterState& state, std::vector<Fi
 std::vector<Finding> check_state(const Topology& topology, const ClusterState& state) {
     std::vector<Finding> findings;
     check_nodes(topology, state, findings);
+    check_health(state, findings);
     check_versions(state, findings);
     const SiteMap map = map_sites(topology, state);
     for (const LunEntry& lun : map.luns) {

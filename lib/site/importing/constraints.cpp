@@ -209,7 +209,11 @@ void report_dangling(Working& work, const std::string& constraint, std::string_v
 void read_constraints(Working& work) {
     Reader reader(work);
     for (const Xml& constraint : work.section("constraints").children) {
-        reader.read(constraint);
+        if (constraint.get("id").starts_with(health_prefix)) {
+            work.topology.policy.drain_unhealthy = true; // they say nothing of homes
+        } else {
+            reader.read(constraint);
+        }
     }
 }
 

@@ -158,6 +158,11 @@ constexpr auto kinds = std::to_array<FindingKind>({
     {"node-without-site-attribute", cluster, "A node does not say which site it belongs to",
      "Rules count all nodes without the attribute \"site\" as one site.",
      "Run \"twinsite apply\"; add a node that the topology does not have."},
+    {"node-unhealthy", cluster, "A host's sensors announce trouble",
+     "Its disks, memory, fans, power supplies or links are failing. While it is red, VMs and LUNs "
+     "leave it where another host has room.",
+     "\"twinsited status\" there names the part. After the repair \"systemctl reload twinsited\" "
+     "takes the host back at once."},
     {"mixed-versions", cluster, "The nodes run different versions of Pacemaker",
      "That is meant for the hours of an upgrade. A node that is older than all others may be "
      "refused when it leaves and comes back.",

@@ -28,8 +28,13 @@ struct Scores {
     int lun_home = 200;
     /// Beside lun_home, while the failback window is open; beside vm_home where VMs do not follow.
     int home_in_window = 1000;
-    /// For every copy but a drained one: more than home, window and stickiness together.
-    int lun_not_drained = 2000;
+    /// For every host whose health is not red: more than host, group and stickiness together, less
+    /// than vm_with_lun.
+    int vm_healthy = 300;
+    /// For a good copy on such a host: more than home, window and stickiness together.
+    int lun_healthy = 1600;
+    /// For every good copy but a drained one: more than all of these together.
+    int lun_not_drained = 4000;
     int lun_member_stickiness = 0;
 };
 

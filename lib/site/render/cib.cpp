@@ -36,6 +36,10 @@ void add_cluster_properties(const Topology& topology, Xml& crm_config) {
          // What the PDUs may take, and then the wait for the watchdog, is one fencing.
          {"stonith-timeout", keep_home ? "" : fmt::format("{}s", fencing_timeout_s(topology))},
          {"placement-strategy", utilization ? "balanced" : ""},
+         // Pacemaker's own red bans all resources, also those that have nowhere else to go. Rules
+         // prefer the other hosts instead (cib_health.cpp).
+         {"node-health-strategy", topology.policy.drain_unhealthy ? "custom" : ""},
+         {"node-health-red", topology.policy.drain_unhealthy ? "0" : ""},
          // How late a failback window may be noticed.
          {"cluster-recheck-interval", topology.policy.failback == Failback::window ? "5min" : ""},
          // Guests make the load of their hosts: throttled by it, a cluster that has just lost a
@@ -99,6 +103,7 @@ Xml add_all(const Topology& topology, Section& resources, Section& constraints) 
         cib::add_lun(topology, lun, scores, resources, constraints);
     }
     cib::add_vms(topology, scores, resources, constraints);
+    cib::add_health_rules(topology, scores, constraints);
     return levels;
 }
 

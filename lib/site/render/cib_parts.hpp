@@ -32,4 +32,7 @@ void add_vms(const Topology& topology, const Scores& scores, Section& resources,
 /// Those that every VM has.
 std::vector<Operation> vm_operations(const Vm& vm);
 
+/// Nothing without the policy drain_unhealthy.
+void add_health_rules(const Topology& topology, const Scores& scores, Section& constraints);
+
 } // namespace twinsite::site::cib

@@ -1,6 +1,8 @@
 #include "lib/site/status/site_map_page.hpp"
 #include "lib/site/status/site_map_votes.hpp"
 
+#include <twinsite/base/markup.hpp>
+
 #include <fmt/format.h>
 
 #include <map>
@@ -9,22 +11,6 @@
 namespace twinsite::site {
 
 namespace {
-
-/// Label values may hold anything but these three.
-std::string label(std::string_view text) {
-    std::string out;
-    for (const char c : text) {
-        if (c == '\\' || c == '"') {
-            out += '\\';
-            out += c;
-        } else if (c == '\n') {
-            out += "\\n";
-        } else {
-            out += c;
-        }
-    }
-    return out;
-}
 
 void head(std::string& out, std::string_view name, std::string_view help) {
     out += fmt::format("# HELP {0} {1}\n# TYPE {0} gauge\n", name, help);
@@ -58,7 +44,7 @@ std::string votes_and_links(const SiteMap& map) {
     for (const Peer& peer : peers) {
         for (const Link& link : peer.links) {
             out += fmt::format("ha_cluster_twinsite_link_connected{{link=\"{}\",node=\"{}\"}} {}\n",
-                               link.number, label(peer.name), link.connected ? 1 : 0);
+                               link.number, prometheus_label(peer.name), link.connected ? 1 : 0);
         }
     }
     if (map.witness.empty()) {
@@ -68,7 +54,7 @@ std::string votes_and_links(const SiteMap& map) {
     for (const Peer& peer : peers) {
         if (peer.voter != nullptr) {
             out += fmt::format("ha_cluster_twinsite_witness_vote{{node=\"{}\"}} {}\n",
-                               label(peer.name), peer.voter->has_vote ? 1 : 0);
+                               prometheus_label(peer.name), peer.voter->has_vote ? 1 : 0);
         }
     }
     return out;
@@ -80,7 +66,7 @@ std::string mirrors(const SiteMap& map) {
     std::string verified;
     std::string pools;
     for (const LunEntry& lun : map.luns) {
-        const std::string name = label(lun.lun->name);
+        const std::string name = prometheus_label(lun.lun->name);
         if (lun.behind_kib) {
             behind += fmt::format("ha_cluster_twinsite_lun_behind_kib{{lun=\"{}\"}} {}\n", name,
                                   *lun.behind_kib);
@@ -94,7 +80,7 @@ std::string mirrors(const SiteMap& map) {
             if (copy.pool_percent) {
                 pools += fmt::format("ha_cluster_twinsite_lun_pool_used_percent{{lun=\"{}\",node="
                                      "\"{}\"}} {}\n",
-                                     name, label(copy.node), *copy.pool_percent);
+                                     name, prometheus_label(copy.node), *copy.pool_percent);
             }
         }
     }
@@ -119,7 +105,7 @@ std::string headroom(const SiteMap& map) {
          "Memory that is left when the site or host is lost; below 0 not all VMs fit");
     for (const page::Loss& loss : page::losses(map)) {
         out += fmt::format("ha_cluster_twinsite_headroom_mib{{lost=\"{}\",kind=\"{}\"}} {}\n",
-                           label(loss.host.empty() ? loss.site : loss.host),
+                           prometheus_label(loss.host.empty() ? loss.site : loss.host),
                            loss.host.empty() ? "site" : "host", loss.room_mib - loss.needed_mib);
     }
     return out;
@@ -135,32 +121,32 @@ std::string to_prometheus(const SiteMap& map, const std::vector<Finding>& findin
     head(out, "ha_cluster_twinsite_node_online", "1 when the node takes part");
     for (const NodeEntry& node : map.nodes) {
         out += fmt::format("ha_cluster_twinsite_node_online{{node=\"{}\",site=\"{}\"}} {}\n",
-                           label(node.node->name), label(node.node->site),
+                           prometheus_label(node.node->name), prometheus_label(node.node->site),
                            node.state == "online" ? 1 : 0);
     }
     head(out, "ha_cluster_twinsite_node_memory_used_mib", "Memory of the VMs that run on the node");
     for (const NodeEntry& node : map.nodes) {
         out += fmt::format("ha_cluster_twinsite_node_memory_used_mib{{node=\"{}\"}} {}\n",
-                           label(node.node->name), node.used_mib);
+                           prometheus_label(node.node->name), node.used_mib);
     }
     head(out, "ha_cluster_twinsite_node_memory_usable_mib", "Memory of the node that VMs may use");
     for (const NodeEntry& node : map.nodes) {
         out += fmt::format("ha_cluster_twinsite_node_memory_usable_mib{{node=\"{}\"}} {}\n",
-                           label(node.node->name), node.node->usable_mib());
+                           prometheus_label(node.node->name), node.node->usable_mib());
     }
     head(out, "ha_cluster_twinsite_lun_at_home", "1 when the LUN is promoted in its home site");
     for (const LunEntry& lun : map.luns) {
         out += fmt::format("ha_cluster_twinsite_lun_at_home{{lun=\"{}\",home=\"{}\",node=\"{}\"}} "
                            "{}\n",
-                           label(lun.lun->name), label(lun.lun->home), label(lun.promoted_on),
-                           lun.place == Place::home ? 1 : 0);
+                           prometheus_label(lun.lun->name), prometheus_label(lun.lun->home),
+                           prometheus_label(lun.promoted_on), lun.place == Place::home ? 1 : 0);
     }
     head(out, "ha_cluster_twinsite_lun_copy_good",
          "1 when the copy is up to date and its peer known");
     for (const LunEntry& lun : map.luns) {
         for (const CopyEntry& copy : lun.copies) {
             out += fmt::format("ha_cluster_twinsite_lun_copy_good{{lun=\"{}\",node=\"{}\"}} {}\n",
-                               label(lun.lun->name), label(copy.node),
+                               prometheus_label(lun.lun->name), prometheus_label(copy.node),
                                copy.running && copy.state == CopyState::good ? 1 : 0);
         }
     }
@@ -170,14 +156,14 @@ std::string to_prometheus(const SiteMap& map, const std::vector<Finding>& findin
     for (const VmEntry& vm : map.vms) {
         out += fmt::format("ha_cluster_twinsite_vm_at_home{{vm=\"{}\",home=\"{}\",node=\"{}\"}} "
                            "{}\n",
-                           label(vm.vm->name), label(vm.vm->home), label(vm.node),
-                           vm.place == Place::home ? 1 : 0);
+                           prometheus_label(vm.vm->name), prometheus_label(vm.vm->home),
+                           prometheus_label(vm.node), vm.place == Place::home ? 1 : 0);
     }
     head(out, "ha_cluster_twinsite_vm_apart_from_lun",
          "1 when the VM and its LUN are in different sites");
     for (const VmEntry& vm : map.vms) {
         out += fmt::format("ha_cluster_twinsite_vm_apart_from_lun{{vm=\"{}\"}} {}\n",
-                           label(vm.vm->name), vm.apart ? 1 : 0);
+                           prometheus_label(vm.vm->name), vm.apart ? 1 : 0);
     }
     std::map<std::pair<std::string, std::string>, int> counts;
     for (const Finding& finding : findings) {

@@ -76,7 +76,7 @@ INSTANTIATE_TEST_SUITE_P(Manual, Page,
                                            "twinsite-arbiter.8", "twinsite-lab.8",
                                            "ocf_twinsite_iscsi-target.7", "ocf_twinsite_mirror.7",
                                            "ocf_twinsite_vip.7", "ocf_twinsite_vm.7",
-                                           "twinsite-topology.5", "twinsite.8"),
+                                           "twinsite-topology.5", "twinsite.8", "twinsited.8"),
                          [](const auto& page) {
                              return std::regex_replace(std::string(page.param), std::regex("\\W"),
                                                        "_");

@@ -43,9 +43,34 @@ protected:
 
 TEST_F(Units, are_valid) {
     EXPECT_EQ(
-        type("cd /lib/systemd/system; systemd-analyze verify --man=no twinsite-*.{service,timer} "
+        type("cd /lib/systemd/system; systemd-analyze verify --man=no twinsite*.{service,timer} "
              "{pacemaker,corosync-qdevice,libvirt-guests}.service"),
         "");
+}
+
+TEST_F(Units, the_daemon_comes_with_pacemaker_works_in_its_sandbox_and_is_replaced_when_it_hangs) {
+    type(R"(systemctl is-active twinsited twinsited-disks.timer
+            cat >/etc/twinsite/a.xml <<<"<domain type='qemu' xmlns:q='http://libvirt.org/schemas/domain/qemu/1.0'>
+                <name>a</name><uuid>$(cat /proc/sys/kernel/random/uuid)</uuid><memory unit='MiB'>16</memory>
+                <os><type machine='pc'>hvm</type></os><q:capabilities><q:del capability='cpu-unavailable-features'/></q:capabilities></domain>"
+            hostname node1
+            crm_attribute --name stonith-enabled --update false
+            cibadmin --create --scope resources --xml-text "<primitive id='a' class='ocf' provider='twinsite' type='vm'>
+                <instance_attributes id='b'><nvpair id='c' name='config' value='/etc/twinsite/a.xml'/>
+                <nvpair id='d' name='force_stop' value='true'/></instance_attributes><operations>
+                <op id='e' name='monitor' interval='1h'/><op id='f' name='start' interval='0' timeout='120s'/></operations></primitive>")");
+    await("twinsited status | grep '^a .*domain'");
+    await("! twinsited status | grep 'libvirt does not answer'");
+    type("pkill -9 -x qemu-system-x86");
+    await("crm_mon -1 | grep 'crashed or was killed'");
+    type(R"(cibadmin --delete --xml-text '<primitive id="a"/>'
+            hostname rz1-a
+            python3 -c "import urllib.request as u; print(u.urlopen('http://127.0.0.1:9943/metrics').read())" |
+         grep twinsite_quorate["$(journalctl -u twinsited | grep -c 'cannot be read')" =
+                                   0] systemctl reload twinsited systemctl kill -
+             s STOP twinsited) ");
+        await("journalctl -u twinsited | grep 'Watchdog timeout'");
+    await("twinsited status");
 }
 
 TEST_F(Units, the_timers_write_their_files_from_inside_the_sandbox) {

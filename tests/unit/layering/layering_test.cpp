@@ -24,6 +24,7 @@ const std::map<std::string_view, Names> libraries{
     {"process", {"base"}},
     {"xml", {"base"}},
     {"attrd", {"base", "process"}},
+    {"daemon", {"base"}},
     {"block", {"base", "process"}},
     {"quorum", {"base"}},
     {"network", {"base"}},
@@ -60,7 +61,8 @@ const std::map<std::string_view, Names> c_libraries{
     {"iscsi/", {"lib/target/initiator", "lib/hypervisor"}},
     {"crm/", {"lib/cluster"}},
     {"corosync/", {"lib/quorum", "lib/cluster"}},
-    {"qb/", {"lib/log"}},
+    {"qb/", {"lib/log", "twinsited"}},
+    {"microhttpd.h", {"twinsited"}},
     {"netlink/", {"lib/network"}},
     {"net-snmp/", {"lib/power"}},
     {"curl/", {"lib/http"}},
@@ -99,7 +101,8 @@ void collect(std::vector<Include>& all, const fs::path& file) {
 
 std::vector<Include> includes() {
     std::vector<Include> all;
-    for (const char* top : {"include", "lib", "ocf", "agents", "fencing", "cli"}) {
+    for (const char* top :
+         {"include", "lib", "ocf", "agents", "fencing", "cli", "arbiter", "twinsited"}) {
         for (const auto& entry :
              fs::recursive_directory_iterator(fs::path(TWINSITE_SOURCE_DIR) / top)) {
             if (entry.path().extension() == ".cpp" || entry.path().extension() == ".hpp") {

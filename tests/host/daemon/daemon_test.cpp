@@ -1,0 +1,177 @@
+// What Pacemaker hears from twinsited, and what it must not. Where a monitor's interval is an hour,
+// only the daemon can have told.
+#include "tests/support/rooted_test.hpp"
+
+#include <gmock/gmock.h>
+
+namespace twinsite::testing {
+namespace {
+
+using ::testing::HasSubstr;
+
+constexpr const char* prologue = R"sh(
+. /source/tests/support/one-node >/dev/null 2>&1 || exit
+set -eE
+trap 'echo "line $LINENO failed: $BASH_COMMAND"; crm_mon -1rf; twinsited status; cat /tmp/twinsited.log' ERR
+watched() { await 30 "twinsited status | grep ^$1"; }
+guest() { pgrep -f "guest=$1,"; }
+failures() { crm_failcount --query --quiet --resource "$1"; }
+told() { grep -c 'Pacemaker was told' /tmp/twinsited.log || true; }
+metric() { python3 -c "import urllib.request as u; print(u.urlopen('http://127.0.0.1:9943/metrics').read().decode())" | grep -F "$1"; }
+# As Pacemaker's executor calls it. Prints the exit code, and whether it loaded libvirt.
+monitor() {
+    local code=0
+    env PCMK_service=test OCF_RESOURCE_INSTANCE=by_hand OCF_RESKEY_config=/etc/twinsite/vm/a.xml \
+        OCF_RESKEY_CRM_meta_interval=10000 OCF_RESKEY_CRM_meta_timeout=4000 LD_DEBUG=files \
+        /usr/lib/ocf/resource.d/twinsite/vm monitor 2>/tmp/loaded || code=$?
+    grep -q libvirt.so /tmp/loaded && echo "$code looked" || echo "$code answered"
+}
+answered() { await 20 '[ "$(monitor)" = "0 answered" ]'; }
+)sh";
+
+class NodeDaemon : public RootedTest {
+protected:
+    /// Every line has to succeed.
+    static std::string play(const std::string& script) {
+        const auto done =
+            run_in_root({"bash", "-c", prologue + script},
+                        {{TWINSITE_SOURCE_DIR, "/source"}, {TWINSITE_PROGRAMS, "/programs"}},
+                        Milliseconds(240'000));
+        EXPECT_TRUE(done && done->ok()) << (done ? done->out + done->err : done.error().message);
+        return done ? done->out : "";
+    }
+};
+
+TEST_F(NodeDaemon, tells_once_of_a_guest_that_dies_and_of_an_address_that_vanishes) {
+    const std::string shown = play(R"sh(
+        start_twinsited
+        ip link add eth0 type veth peer eth1; ip link set eth0 up; ip link set eth1 up
+        { guest_primitive a 1h; primitive address vip 1h ip=192.0.2.7 nic=eth0 cidr_netmask=24; } | add_resources
+        watched vm_a; watched address
+        for deed in 'kill -9 $before' 'virsh -q destroy a'; do
+            before=$(guest a)
+            eval "$deed"
+            await 30 '[ "$(guest a)" -gt $before ]'
+            watched vm_a
+            crm_mon -1
+        done
+        ip address delete 192.0.2.7/24 dev eth0
+        await 30 'ip address | grep 192.0.2.7'
+        crm_mon -1
+        echo "$(failures vm_a) and $(failures address) failures, $(told) told"
+        metric 'notice_seconds_count{agent="vm"}')sh");
+    EXPECT_THAT(shown,
+                ::testing::ContainsRegex(
+                    "vm_a asyncmon .*not running.*its process [0-9]+ crashed or was killed"));
+    EXPECT_THAT(shown, HasSubstr("address 192.0.2.7 is gone"));
+    EXPECT_THAT(shown, HasSubstr("2 and 1 failures, 3 told"));
+    EXPECT_THAT(shown, HasSubstr("notice_seconds_count{agent=\"vm\"} 2"));
+}
+
+TEST_F(NodeDaemon, says_nothing_of_what_is_meant_or_not_pacemakers_business) {
+    EXPECT_THAT(play(R"sh(
+        start_twinsited
+        set_meta() { crm_resource --resource "vm_$1" --meta --set-parameter "$2" --parameter-value "$3"; }
+        for each in stopped unmanaged maintained saved forced late defaults; do guest_primitive $each 1h; done | add_resources
+        await 60 '[ $(twinsited status | grep -c ^vm_) = 7 ]'
+        set_meta stopped target-role Stopped
+        set_meta unmanaged is-managed No
+        set_meta maintained maintenance true
+        crm_resource --wait
+        kill -9 $(guest unmanaged) $(guest maintained)
+        virsh -q save saved /tmp/saved
+        crm_resource --resource vm_forced --force-stop
+        describe_guest stranger; virsh -q create /etc/twinsite/vm/stranger.xml; kill -9 $(guest stranger)
+
+        # It sleeps through a whole restart, and then hears of the old process.
+        pkill -STOP -x twinsited
+        crm_resource --resource vm_late --restart
+        pkill -CONT -x twinsited
+
+        crm_attribute --type rsc_defaults --name is-managed --update false
+        kill -9 $(guest defaults)
+        await 10 'grep "vm_defaults.*unmanaged" /tmp/twinsited.log'
+        echo "$(told) told, $(cibadmin --query --scope status | grep -c fail-count) failed")sh"),
+                HasSubstr("0 told, 0 failed"));
+}
+
+TEST_F(NodeDaemon, a_monitor_is_answered_only_while_the_proof_holds) {
+    EXPECT_EQ(play(R"sh(
+        describe_guest a; virsh -q create /etc/twinsite/vm/a.xml >/dev/null
+        echo "without it: $(monitor)"
+        start_twinsited
+        after() { answered; eval "$2" >/dev/null; echo "$1: $(monitor)"; eval "${3:-}" >/dev/null; }
+        after frozen 'kill -STOP $(guest a)' 'kill -CONT $(guest a)'
+        after paused 'virsh suspend a' 'virsh resume a'
+        after edited 'sed -i s/a.disk/b.disk/ /etc/twinsite/vm/a.xml' 'sed -i s/b.disk/a.disk/ /etc/twinsite/vm/a.xml'
+        after 'daemon stopped' 'pkill -STOP -x twinsited' 'pkill -CONT -x twinsited'
+        after 'daemon killed' 'pkill -9 -x twinsited; await 5 ! pgrep -x twinsited' start_twinsited
+        after 'libvirtd hangs' 'pkill -STOP -x libvirtd; await 10 "twinsited status | grep \"does not answer\""' 'pkill -CONT -x libvirtd'
+        after upgraded 'cp --remove-destination /programs/twinsited /usr/sbin; await 5 ! pgrep -x twinsited' start_twinsited
+        after snapshot 'virsh snapshot-create-as a --disk-only --no-metadata' 'virsh blockcommit a vda --active --pivot'
+        after destroyed 'virsh destroy a')sh"),
+              "without it: 0 looked\nfrozen: 1 looked\npaused: 190 looked\nedited: 190 looked\n"
+              "daemon stopped: 0 looked\ndaemon killed: 0 looked\nlibvirtd hangs: 190 looked\n"
+              "upgraded: 0 looked\nsnapshot: 190 looked\ndestroyed: 7 looked\n");
+}
+
+TEST_F(NodeDaemon, storms_and_restarts_of_others_cost_no_guest_and_no_memory) {
+    EXPECT_THAT(play(R"sh(
+        start_twinsited
+        guest_primitive a 1h | add_resources
+        watched vm_a
+        ip link add eth0 type veth peer eth1
+        size() { awk '/VmRSS/ { print $2 }' /proc/$(pgrep -x twinsited)/status; }
+        descriptors() { ls /proc/$(pgrep -x twinsited)/fd | wc -l; }
+        await 10 'twinsited status | grep "vm_a.*runs"'
+        memory=$(size) open=$(descriptors)
+        for i in $(seq 5000); do echo address add 192.0.2.9/32 dev eth0; echo address delete 192.0.2.9/32 dev eth0; done | ip -batch -
+        python3 -c '
+import os, socket
+door = socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM)
+door.connect("/run/twinsite/twinsited")
+for i in range(20000):
+    door.send(os.urandom(i % 500) if i % 2 else b"twinsited-1\0end\0agent\0%d\0action\0start\0" % i)'
+        for i in $(seq 8); do
+            pkill -9 -x libvirtd; await 5 ! pgrep -x libvirtd; start_libvirtd
+            virsh -q suspend a; virsh -q resume a
+        done
+        metric 'events_total{source="address"}'
+        echo "grown by $((($(size) - memory) / 8192)) times 8 MiB, $((($(descriptors) - open) / 4)) times 4 descriptors, $(told) told"
+
+        # Pacemaker's executor is another one, too.
+        crm_resource --resource vm_a --restart; watched vm_a; kill -9 $(guest a); await 10 '[ $(told) = 1 ]'
+        crm_resource --wait
+        pkill -9 -x pacemaker-execd
+        await 60 '[ $(grep -c "Result of monitor operation for vm_a.*: ok" /var/log/pacemaker/pacemaker.log) = 4 ]'
+        kill -9 $(guest a); await 10 '[ $(told) = 2 ]')sh"),
+                HasSubstr("grown by 0 times 8 MiB, 0 times 4 descriptors, 0 told"));
+}
+
+TEST_F(NodeDaemon, serves_metrics_over_tls_and_waits_for_its_port) {
+    const std::string shown = play(R"sh(
+        cd /tmp
+        openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=host \
+            -addext subjectAltName=IP:127.0.0.1 -keyout key -out certificate 2>/dev/null
+        sed s/rz1-a/in-root/ /source/lab/config/topology.json >/etc/twinsite/topology.json
+        python3 -m http.server 9943 --bind 127.0.0.1 2>/dev/null >&2 &
+        other=$!
+        await 10 'ss -ltn | grep 9943'
+        start_twinsited --tls-certificate /tmp/certificate --tls-key /tmp/key
+        await 10 'grep "no metrics are served" twinsited.log'
+        kill $other
+        get() { SSL_CERT_FILE=certificate python3 -c "import urllib.request as u; print(u.urlopen('$1').read().decode())"; }
+        await 10 get https://127.0.0.1:9943/metrics
+        get https://127.0.0.1:9943/metrics
+        if get http://127.0.0.1:9943/metrics || get https://127.0.0.1:9943/etc/passwd; then false; fi 2>/dev/null
+        if setpriv --reuid nobody twinsited status; then false; fi 2>&1
+        cat twinsited.log)sh");
+    for (const char* expected :
+         {"\nha_cluster_twinsite_quorate 1\n", "\nha_cluster_twinsite_host_steal_seconds_total ",
+          "host_health{part=\"memory\"} 0", "Address already in use", "ask as root"}) {
+        EXPECT_THAT(shown, HasSubstr(expected));
+    }
+}
+
+} // namespace
+} // namespace twinsite::testing

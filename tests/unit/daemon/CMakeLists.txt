@@ -1,0 +1,1 @@
+twinsite_test(daemon LABEL unit SOURCES health_test.cpp messages_test.cpp watchlist_test.cpp LINK twinsite_daemon_service)

@@ -1,0 +1,191 @@
+#include "twinsited/sensors.hpp"
+
+#include <twinsite/base/file.hpp>
+#include <twinsite/base/text.hpp>
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <nlohmann/json.hpp>
+#include <system_error>
+
+namespace twinsite::daemon {
+
+namespace {
+
+namespace fs = std::filesystem;
+using nlohmann::json;
+
+/// Its timer runs every five minutes.
+constexpr std::chrono::minutes oldest_smart{30};
+constexpr std::size_t longest_smart = 16UL * 1024UL * 1024UL;
+constexpr Milliseconds smartctl_timeout{20'000};
+
+/// Sorted, so that the same trouble gets the same words each time.
+std::vector<fs::path> entries_of(const fs::path& folder) {
+    std::vector<fs::path> entries;
+    std::error_code error;
+    for (fs::directory_iterator each(folder, error); !error && each != fs::directory_iterator();
+         each.increment(error)) {
+        entries.push_back(each->path());
+    }
+    std::ranges::sort(entries);
+    return entries;
+}
+
+std::optional<std::uint64_t> number_in(const fs::path& file) {
+    const auto number = parse_integer(trim(read_file(file).value_or("")), 0, INT64_MAX);
+    return number ? std::optional(static_cast<std::uint64_t>(*number)) : std::nullopt;
+}
+
+/// Linux, Documentation/hwmon/sysfs-interface.rst. A temperature's plain alarm is only "warm".
+std::optional<Alarm::Kind> kind_of(std::string_view attribute) {
+    const auto cut = attribute.find('_');
+    const std::string_view type = attribute.substr(0, attribute.find_first_of("0123456789"));
+    const std::string_view item = cut == std::string_view::npos ? "" : attribute.substr(cut + 1);
+    if (type == "fan" && (item == "alarm" || item == "min_alarm" || item == "fault")) {
+        return Alarm::Kind::fan;
+    }
+    if (type == "temp" && (item == "crit_alarm" || item == "emergency_alarm")) {
+        return Alarm::Kind::temperature;
+    }
+    if ((type == "in" || type == "curr") &&
+        (item == "crit_alarm" || item == "lcrit_alarm" || item == "fault")) {
+        return Alarm::Kind::supply;
+    }
+    return std::nullopt;
+}
+
+/// A chip's number changes with the boot; its name and its device's do not.
+void read_chip(const fs::path& chip, std::vector<Alarm>& alarms) {
+    std::error_code none;
+    const std::string device = fs::read_symlink(chip / "device", none).filename();
+    const std::string name = printable(trim(read_file(chip / "name").value_or("hwmon"))) +
+                             (none ? "" : "@" + printable(device));
+    std::set<std::string> fans; // one with two alarms is one
+    for (const fs::path& file : entries_of(chip)) {
+        const std::string attribute = file.filename();
+        const auto kind = kind_of(attribute);
+        const auto value = kind ? number_in(file) : std::nullopt;
+        if (kind && value &&
+            (*kind != Alarm::Kind::fan || *value == 0 ||
+             fans.insert(attribute.substr(0, attribute.find('_'))).second)) {
+            alarms.push_back(
+                {*kind, fmt::format("{}/{}", name, printable(attribute)), *value != 0});
+        }
+    }
+}
+
+std::optional<std::vector<DiskReading>> read_smart(const fs::path& file) {
+    std::error_code error;
+    const auto written = fs::last_write_time(file, error);
+    const auto text = read_file(file, longest_smart);
+    if (error || !text ||
+        std::chrono::abs(fs::file_time_type::clock::now() - written) > oldest_smart) {
+        return std::nullopt;
+    }
+    std::vector<DiskReading> disks;
+    for (const std::string_view line : lines(*text)) {
+        if (auto disk = parse_smart(line)) {
+            disks.push_back(std::move(*disk));
+        }
+    }
+    return disks.empty() ? std::nullopt : std::optional(disks);
+}
+
+/// Null where DOCUMENT has anything else than objects on the way.
+const json& at(const json& document, std::initializer_list<const char*> keys) {
+    static const json null;
+    const json* here = &document;
+    for (const char* key : keys) {
+        const auto found = here->find(key);
+        here = found == here->end() ? &null : &*found;
+    }
+    return *here;
+}
+
+std::string text_of(const json& value) {
+    return value.is_string() ? value.get<std::string>() : "";
+}
+
+bool has_bad_sectors(const json& attribute) {
+    constexpr int pending = 197;
+    constexpr int uncorrectable = 198;
+    const json& count = at(attribute, {"raw", "value"});
+    return (at(attribute, {"id"}) == pending || at(attribute, {"id"}) == uncorrectable) &&
+           count.is_number() && count > 0;
+}
+
+} // namespace
+
+std::optional<DiskReading> parse_smart(std::string_view text) {
+    constexpr int used_up_percent = 100;
+    const json document = json::parse(text, nullptr, false);
+    const json& passed = at(document, {"smart_status", "passed"});
+    if (!passed.is_boolean()) {
+        return std::nullopt;
+    }
+    const json& used = at(document, {"nvme_smart_health_information_log", "percentage_used"});
+    const json& table = at(document, {"ata_smart_attributes", "table"});
+    return DiskReading{.name = printable(text_of(at(document, {"device", "info_name"}))),
+                       .failing = !passed.get<bool>(),
+                       .worn = (used.is_number() && used >= used_up_percent) ||
+                               std::any_of(table.begin(), table.end(), has_bad_sectors)};
+}
+
+std::optional<std::int64_t> pressure_value(std::string_view text, std::string_view kind,
+                                           std::string_view key) {
+    for (const std::string_view line : lines(text)) {
+        const auto words = split(line, " =");
+        const auto found = std::ranges::find(words, key);
+        if (found != words.end() && found + 1 != words.end() && words.front() == kind) {
+            const auto number = parse_integer(found[1].substr(0, found[1].find('.')), 0, INT64_MAX);
+            return number ? std::optional(*number) : std::nullopt;
+        }
+    }
+    return std::nullopt;
+}
+
+Reading read_sensors(const fs::path& root) {
+    Reading reading{.disks = read_smart(root / smart_file),
+                    .stalled_percent = pressure_value(
+                        read_file(root / "proc/pressure/memory").value_or(""), "full", "avg60")};
+    for (const fs::path& controller : entries_of(root / "sys/devices/system/edac/mc")) {
+        reading.corrected_errors += number_in(controller / "ce_count").value_or(0);
+        reading.uncorrected_errors += number_in(controller / "ue_count").value_or(0);
+    }
+    for (const fs::path& chip : entries_of(root / "sys/class/hwmon")) {
+        read_chip(chip, reading.alarms);
+    }
+    for (const fs::path& interface : entries_of(root / "sys/class/net")) {
+        std::error_code virtual_one;
+        if (fs::exists(interface / "device", virtual_one)) {
+            reading.link_errors[printable(interface.filename().native())] =
+                number_in(interface / "statistics/rx_crc_errors").value_or(0) +
+                number_in(interface / "statistics/rx_frame_errors").value_or(0);
+        }
+    }
+    return reading;
+}
+
+Status read_disks(const fs::path& root, process::CommandRunner& runner, const Clock& clock) {
+    // Its exit code is a mask of what is wrong with the disk.
+    const auto smartctl = [&](std::vector<std::string> argv) {
+        argv.insert(argv.begin(), {"smartctl", "--json=c"});
+        return runner.run({std::move(argv), {}, {}}, Deadline::after(clock, smartctl_timeout));
+    };
+    const json scan = json::parse(TRY(smartctl({"--scan-open"})).out, nullptr, false);
+    std::string text;
+    for (const json& device : at(scan, {"devices"})) {
+        const std::string name = text_of(at(device, {"name"}));
+        const auto said = name.starts_with('/')
+                              ? smartctl({"--nocheck=standby", "--health", "--attributes",
+                                          "--device=" + text_of(at(device, {"type"})), name})
+                              : process::Output();
+        text += said ? fmt::format("{}\n", trim(said->out)) : "";
+    }
+    TRY(make_state_folder((root / smart_file).parent_path()));
+    return replace_file(root / smart_file, text, 0600);
+}
+
+} // namespace twinsite::daemon
