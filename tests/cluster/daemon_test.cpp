@@ -51,9 +51,9 @@ EventResult a_disk_is_lost(Stage& stage) {
     await_home(script, seconds(120));
     const std::string host = stage.plan().home_replica("red");
     await_line(script, host, "it is watched", "twinsited status | grep ^mirror_red");
-    const std::string took = script.run(host, R"(drbdadm detach red; began=$(date +%s%3N)
+    const std::string took = script.run(host, R"sh(drbdadm detach red; began=$(date +%s%3N)
         until [ "$(crm_attribute --promotion=mirror_red --query --quiet)" -lt 1000 ]; do sleep 0.1; done
-        echo -n $(($(date +%s%3N) - began)))");
+        echo -n $(($(date +%s%3N) - began)))sh");
     script.tell(fmt::format("Pacemaker has the lower score after {} ms", took));
     script.must(parse_integer(took, 0, 4000).has_value(), "that is sooner than most monitors come");
     const auto guests = guests_on_lun(stage.plan(), "red");

@@ -63,13 +63,13 @@ TEST_F(Units, the_daemon_comes_with_pacemaker_works_in_its_sandbox_and_is_replac
     await("! twinsited status | grep 'libvirt does not answer'");
     type("pkill -9 -x qemu-system-x86");
     await("crm_mon -1 | grep 'crashed or was killed'");
-    type(R"(cibadmin --delete --xml-text '<primitive id="a"/>'
+    type(R"sh(cibadmin --delete --xml-text '<primitive id="a"/>'
             hostname rz1-a
-            python3 -c "import urllib.request as u; print(u.urlopen('http://127.0.0.1:9943/metrics').read())" |
-         grep twinsite_quorate["$(journalctl -u twinsited | grep -c 'cannot be read')" =
-                                   0] systemctl reload twinsited systemctl kill -
-             s STOP twinsited) ");
-        await("journalctl -u twinsited | grep 'Watchdog timeout'");
+            python3 -c "import urllib.request as u; print(u.urlopen('http://127.0.0.1:9943/metrics').read())" | grep twinsite_quorate
+            [ "$(journalctl -u twinsited | grep -c 'cannot be read')" = 0 ]
+            systemctl reload twinsited
+            systemctl kill -s STOP twinsited)sh");
+    await("journalctl -u twinsited | grep 'Watchdog timeout'");
     await("twinsited status");
 }
 
