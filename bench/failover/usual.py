@@ -3,6 +3,8 @@ import xml.etree.ElementTree as tree
 
 from twinsite_lab.pdu import WRITE_COMMUNITY
 
+# What targetcli asks for even when it is not used.
+AT_BOOT = "mkdir -p /etc/target /run/dbus && dbus-daemon --system --fork\n"
 HANDLERS = """    handlers {
         fence-peer "/usr/lib/drbd/crm-fence-peer.sh";
         after-resync-target "/usr/lib/drbd/crm-unfence-peer.sh";
