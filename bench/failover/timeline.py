@@ -1,4 +1,5 @@
 """Where the seconds of a guest's pause went: by what the guests print, and by the nodes' logs."""
+import contextlib
 import datetime
 import re
 import threading
@@ -22,13 +23,11 @@ class Guests:
         threading.Thread(target=self.listen, daemon=True).start()
 
     def listen(self):
-        while STATE.exists():
-            for file in STATE.glob("serial/*/*.log"):
-                try:
+        with contextlib.suppress(FileNotFoundError):  # the lab ends
+            while STATE.exists():
+                for file in STATE.glob("serial/*/*.log"):
                     self.take(file)
-                except FileNotFoundError:  # the lab ends
-                    return
-            time.sleep(0.02)
+                time.sleep(0.02)
 
     def take(self, file):
         known = self.read.get(file, 0)

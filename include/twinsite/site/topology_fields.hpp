@@ -489,8 +489,7 @@ void describe(auto& file, Policy& policy) {
                 .help = "What a VM does whose host lost only its storage network: restart on "
                         "another host, or wait"});
     file.value("drain_unhealthy", policy.drain_unhealthy,
-               {.cib = "node-health-strategy node-health-red",
-                .help = "VMs and LUNs leave a host whose sensors announce its end, where another "
+               {.help = "VMs and LUNs leave a host whose sensors announce its end, where another "
                         "has room for them; see twinsited(8)"});
     file.value("cpu_overcommit", policy.cpu_overcommit,
                {.low = 1,

@@ -266,6 +266,26 @@ void merge_properties(Xml& live, const Xml& wanted) {
     }
 }
 
+bool has_health_rules(const Xml& configuration) {
+    const Xml* constraints = configuration.child("constraints");
+    return constraints != nullptr &&
+           std::ranges::any_of(constraints->children, [](const Xml& each) {
+               return each.get("id").starts_with(health_prefix);
+           });
+}
+
+/// Admins have a strategy of their own for other agents: it is twinsite's only beside its rules.
+void take_back_health_strategy(Xml& live, const Xml& wanted) {
+    if (has_health_rules(live) && !has_health_rules(wanted)) {
+        for (Xml& set : live.ensure("crm_config").children) {
+            std::erase_if(set.children, [](const Xml& pair) {
+                return (is_called(pair, "node-health-strategy") && pair.get("value") == "custom") ||
+                       (is_called(pair, "node-health-red") && pair.get("value") == "0");
+            });
+        }
+    }
+}
+
 void merge_tag(Xml& configuration, const Xml& wanted) {
     const Xml* tags = wanted.child("tags");
     Xml* live = configuration.child("tags");
@@ -295,6 +315,7 @@ Result<Xml> merge_cib(const Xml& live, const Xml& wanted) {
         return fail(ErrorKind::protocol, "this is no cluster configuration");
     }
     TRY(check_writable(live.get("validate-with")));
+    take_back_health_strategy(*configuration, *want);
     const auto owned = owned_resources(*configuration);
     for (const Xml& section : want->children) {
         Xml& mine = configuration->ensure(section.name);

@@ -47,6 +47,22 @@ TEST(Merge, configures_a_fresh_cluster_and_then_changes_nothing) {
     EXPECT_NE(once->child("configuration")->child("resources")->child_with_id("vm_rot"), nullptr);
 }
 
+TEST(Merge, leaves_an_admins_own_health_strategy_unless_the_topology_asks_for_one) {
+    Xml live = applied();
+    live.child("configuration")
+        ->child("crm_config")
+        ->children.front()
+        .add({"nvpair",
+              {{"id", "mine"}, {"name", "node-health-strategy"}, {"value", "migrate-on-red"}},
+              {}});
+    Topology topology = example_topology();
+    EXPECT_EQ(to_text(*merge_cib(live, render_cib(topology))), to_text(live));
+    topology.policy.drain_unhealthy = true;
+    const Xml draining = *merge_cib(live, render_cib(topology));
+    EXPECT_THAT(to_text(draining), HasSubstr(R"(name="node-health-strategy" value="custom")"));
+    EXPECT_EQ(to_text(*merge_cib(draining, render_cib(example_topology()))), to_text(applied()));
+}
+
 TEST(Merge, refuses_to_share_a_fencing_level) {
     Topology topology = example_topology();
     topology.nodes[0].power.push_back({"pdu-rz2", "9"}); // two PDUs make a level
