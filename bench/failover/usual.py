@@ -36,7 +36,8 @@ def replace_lun(group):
     address, target = group.findall("primitive")
     ours, unit = parameters_of(target), copy_of(target, target.get("id").replace("target_", "unit_"))
     number, _, device = ours["luns"].partition("=")
-    become(target, "heartbeat:iSCSITarget", implementation="lio-t", iqn=ours["iqn"], portals="0.0.0.0:3260")
+    # Its default, 0.0.0.0:3260, makes no portal at all.
+    become(target, "heartbeat:iSCSITarget", implementation="lio-t", iqn=ours["iqn"], portals="0.0.0.0:03260")
     become(unit, "heartbeat:iSCSILogicalUnit", implementation="lio-t", target_iqn=ours["iqn"], lun=number, path=device)
     become(address, "heartbeat:IPaddr2", **parameters_of(address))
     group[:] = [target, unit, address]
