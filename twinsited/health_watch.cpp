@@ -148,6 +148,9 @@ void HealthWatch::adopt(State state) {
         log::warning("this host's health: {}", state.trouble);
     }
     state_ = std::move(state);
+    if (!state_.published && worst_of(shown()).level == Level::red) {
+        due_ = {}; // a host that boots must be known as red before its guests come home
+    }
 }
 
 std::string HealthWatch::text() const {

@@ -34,13 +34,13 @@ Status report(const Failure& failure, cluster::Executor& executor, process::Comm
     if (!TRY(executor.is_monitored(resource))) {
         return fail(ErrorKind::conflict, "Pacemaker does not monitor it now");
     }
-    const auto begun =
-        executor.begin({.resource = resource,
-                        .name = failure_action,
-                        .parameters = {{exit_code_parameter, std::to_string(failure.exit_code)},
-                                       {reason_parameter, reason_of(failure)}},
-                        .timeout = action_timeout,
-                        .recorded = true});
+    // The controller reads its own version from among the monitor's parameters.
+    cluster::Action action{resource, failure_action, failure.monitor.parameters, action_timeout,
+                           true};
+    action.parameters["CRM_meta_interval"] = "0";
+    action.parameters[exit_code_parameter] = std::to_string(failure.exit_code);
+    action.parameters[reason_parameter] = reason_of(failure);
+    const auto begun = executor.begin(action);
     if (begun || begun.error().kind == ErrorKind::timeout) {
         return begun.map([](int) {});
     }

@@ -37,8 +37,8 @@ void Evidence::before_look_at(const DomainIdentity& identity) {
 /// Each of these has the next monitor do more than look.
 bool Evidence::leaves_nothing_to_do(const Definition& definition, const Observation& seen) const {
     if (!context_.settings.monitor_scripts.empty() || context_.loss.read() ||
-        context_.newest.untold() || !context_.newest.read().empty() ||
-        context_.migration.exists() || context_.note.read() != seen.domain.identity) {
+        context_.newest.untold() || context_.migration.exists() ||
+        context_.note.read() != seen.domain.identity) {
         return false;
     }
     // A monitor succeeds also when it did not learn which disks the guest has.

@@ -15,7 +15,6 @@ set -eE
 trap 'echo "line $LINENO failed: $BASH_COMMAND"; crm_mon -1rf; twinsited status; cat /tmp/twinsited.log' ERR
 watched() { await 30 "twinsited status | grep ^$1"; }
 guest() { pgrep -f "guest=$1,"; }
-failures() { crm_failcount --query --quiet --resource "$1"; }
 told() { grep -c 'Pacemaker was told' /tmp/twinsited.log || true; }
 metric() { python3 -c "import urllib.request as u; print(u.urlopen('http://127.0.0.1:9943/metrics').read().decode())" | grep -F "$1"; }
 # As Pacemaker's executor calls it. Prints the exit code, and whether it loaded libvirt.
@@ -58,13 +57,14 @@ TEST_F(NodeDaemon, tells_once_of_a_guest_that_dies_and_of_an_address_that_vanish
         ip address delete 192.0.2.7/24 dev eth0
         await 30 'ip address | grep 192.0.2.7'
         crm_mon -1
-        echo "$(failures vm_a) and $(failures address) failures, $(told) told"
+        echo "$(grep -c 'Result of asyncmon' /var/log/pacemaker/pacemaker.log) heard, $(told) told"
+        if grep -E '\b(error|crit): ' /var/log/pacemaker/pacemaker.log; then false; fi
         metric 'notice_seconds_count{agent="vm"}')sh");
     EXPECT_THAT(shown,
                 ::testing::ContainsRegex(
                     "vm_a asyncmon .*not running.*its process [0-9]+ crashed or was killed"));
     EXPECT_THAT(shown, HasSubstr("address 192.0.2.7 is gone"));
-    EXPECT_THAT(shown, HasSubstr("2 and 1 failures, 3 told"));
+    EXPECT_THAT(shown, HasSubstr("3 heard, 3 told"));
     EXPECT_THAT(shown, HasSubstr("notice_seconds_count{agent=\"vm\"} 2"));
 }
 
@@ -91,7 +91,7 @@ TEST_F(NodeDaemon, says_nothing_of_what_is_meant_or_not_pacemakers_business) {
         crm_attribute --type rsc_defaults --name is-managed --update false
         kill -9 $(guest defaults)
         await 10 'grep "vm_defaults.*unmanaged" /tmp/twinsited.log'
-        echo "$(told) told, $(cibadmin --query --scope status | grep -c fail-count) failed")sh"),
+        echo "$(told) told, $(cibadmin --query --scope status | grep -c fail-count || true) failed")sh"),
                 HasSubstr("0 told, 0 failed"));
 }
 

@@ -330,6 +330,12 @@ TEST_F(State, node_with_the_wrong_site) {
     EXPECT_TRUE(found("node-without-site-attribute"));
 }
 
+TEST_F(State, node_unhealthy) {
+    EXPECT_FALSE(found("node-unhealthy"));
+    state.nodes[3].attributes["#health-twinsite"] = "yellow";
+    EXPECT_TRUE(found("node-unhealthy"));
+}
+
 TEST_F(State, mixed_versions) {
     for (NodeState& node : state.nodes) {
         node.attributes["#feature-set"] = "3.16.2";
