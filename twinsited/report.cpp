@@ -37,7 +37,7 @@ Status report(const Failure& failure, cluster::Executor& executor, process::Comm
     // The controller reads its own version from among the monitor's parameters.
     cluster::Action action{resource, failure_action, failure.monitor.parameters, action_timeout,
                            true};
-    action.parameters["CRM_meta_interval"] = "0";
+    action.parameters.erase("CRM_meta_interval");
     action.parameters[exit_code_parameter] = std::to_string(failure.exit_code);
     action.parameters[reason_parameter] = reason_of(failure);
     const auto begun = executor.begin(action);

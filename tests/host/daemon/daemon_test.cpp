@@ -98,6 +98,7 @@ TEST_F(NodeDaemon, says_nothing_of_what_is_meant_or_not_pacemakers_business) {
 TEST_F(NodeDaemon, a_monitor_is_answered_only_while_the_proof_holds) {
     EXPECT_EQ(play(R"sh(
         describe_guest a; virsh -q create /etc/twinsite/vm/a.xml >/dev/null
+        add_resources <<<'<primitive id="by_hand" class="ocf" provider="heartbeat" type="Dummy"/>'
         echo "without it: $(monitor)"
         start_twinsited
         after() { answered; eval "$2" >/dev/null; echo "$1: $(monitor)"; eval "${3:-}" >/dev/null; }
