@@ -119,15 +119,15 @@ int exit_code_with_reason(const Outcome& outcome, const Environment& environment
 int run(const Description& description, int argc, const char* const* argv,
         const AgentFactory& factory) {
     const std::string_view action = argc > 1 ? argv[1] : "";
+    const Environment given = process_environment();
     if (action == "meta-data") {
-        fmt::print("{}", metadata(description));
+        fmt::print("{}", metadata(description, is_from_pacemaker(given)));
         return static_cast<int>(ExitCode::success);
     }
     if (action == "usage" || action == "help" || action == "--help" || action == "-h") {
         fmt::print("{}", usage(description));
         return static_cast<int>(ExitCode::success);
     }
-    const Environment given = process_environment();
     if (const auto failure = failure_to_report(action, given)) {
         return exit_code_with_reason(*failure, given);
     }

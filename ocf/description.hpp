@@ -47,7 +47,8 @@ struct Description {
     [[nodiscard]] const Parameter* find(std::string_view parameter) const;
 };
 
-/// The XML of meta-data: valid against OCF 1.1 and, with its inline additions, ra-api-1.dtd.
-std::string metadata(const Description& description);
+/// The XML of meta-data: valid against OCF 1.1 and, with its inline additions, ra-api-1.dtd. Those
+/// are left out FOR_PACEMAKER: 3.0.0 logs a failed assertion for each, at every start.
+std::string metadata(const Description& description, bool for_pacemaker = false);
 
 } // namespace twinsite::ocf

@@ -84,14 +84,15 @@ const Parameter* Description::find(std::string_view parameter) const {
     return found == parameters.end() ? nullptr : &*found;
 }
 
-std::string metadata(const Description& description) {
+std::string metadata(const Description& description, bool for_pacemaker) {
     // The DTD is older than OCF 1.1; the declarations make ocf-tester accept 1.1's attributes.
-    std::string xml =
-        fmt::format(R"(<?xml version="1.0"?>
-<!DOCTYPE resource-agent SYSTEM "ra-api-1.dtd" [
+    constexpr std::string_view additions = R"( [
 <!ATTLIST parameter unique-group CDATA #IMPLIED reloadable (0|1) "0">
 <!ATTLIST action name NMTOKEN #REQUIRED>
-]>
+])";
+    std::string xml =
+        fmt::format(R"(<?xml version="1.0"?>
+<!DOCTYPE resource-agent SYSTEM "ra-api-1.dtd"{}>
 <resource-agent name="{}" version="{}">
 <version>1.1</version>
 <longdesc lang="en">
@@ -100,8 +101,8 @@ std::string metadata(const Description& description) {
 <shortdesc lang="en">{}</shortdesc>
 <parameters>
 )",
-                    description.name, TWINSITE_VERSION, escape_markup(description.longdesc),
-                    escape_markup(description.shortdesc));
+                    for_pacemaker ? "" : additions, description.name, TWINSITE_VERSION,
+                    escape_markup(description.longdesc), escape_markup(description.shortdesc));
     for (const Parameter& parameter : description.parameters) {
         add_parameter(xml, parameter);
     }

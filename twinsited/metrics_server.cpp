@@ -64,6 +64,21 @@ sockaddr_storage socket_address(const Endpoint& endpoint) {
     return either;
 }
 
+/// The library does not say why it cannot listen.
+Status try_port(const Endpoint& endpoint, const sockaddr_storage& address) {
+    const FileDescriptor socket(::socket(address.ss_family, SOCK_STREAM | SOCK_CLOEXEC, 0));
+    const int yes = 1;
+    // NOLINTNEXTLINE(cppcoreguidelines-pro-type-reinterpret-cast): the sockets API is made so.
+    const auto* generic = reinterpret_cast<const sockaddr*>(&address);
+    if (!socket.valid() ||
+        ::setsockopt(socket.get(), SOL_SOCKET, SO_REUSEADDR, &yes, sizeof yes) != 0 ||
+        ::bind(socket.get(), generic, sizeof address) != 0) {
+        return fail(error_from_errno(
+            errno, fmt::format("port {} of {}", endpoint.port, endpoint.address.text())));
+    }
+    return {};
+}
+
 } // namespace
 
 Result<Endpoint> parse_endpoint(std::string_view text) {
@@ -88,6 +103,7 @@ MetricsServer::MetricsServer(std::function<std::string()> page)
 
 Status MetricsServer::listen(const Endpoint& endpoint) {
     sockaddr_storage address = socket_address(endpoint);
+    TRY(try_port(endpoint, address));
     unsigned flags = MHD_USE_POLL_INTERNAL_THREAD;
     flags |= address.ss_family == AF_INET6 ? unsigned{MHD_USE_DUAL_STACK} : 0U;
     std::vector<MHD_OptionItem> options{
@@ -104,19 +120,15 @@ Status MetricsServer::listen(const Endpoint& endpoint) {
         options.push_back({MHD_OPTION_HTTPS_MEM_KEY, 0, key_.data()});
     }
     options.push_back({MHD_OPTION_END, 0, nullptr});
-    errno = 0;
     server_.reset(MHD_start_daemon(flags, endpoint.port, nullptr, nullptr, answer, &page_,
                                    MHD_OPTION_ARRAY, options.data(), MHD_OPTION_END));
     if (server_) {
         return {};
     }
-    if (tls && errno != EADDRINUSE && errno != EADDRNOTAVAIL && errno != EACCES) {
-        return fail(ErrorKind::invalid_config,
-                    fmt::format("{} and {} are no certificate and its key",
-                                endpoint.certificate_file, endpoint.key_file));
-    }
-    return fail(error_from_errno(
-        errno, fmt::format("port {} of {}", endpoint.port, endpoint.address.text())));
+    return tls ? fail(ErrorKind::invalid_config,
+                      fmt::format("{} and {} are no certificate and its key",
+                                  endpoint.certificate_file, endpoint.key_file))
+               : fail(ErrorKind::internal, "libmicrohttpd does not start");
 }
 
 } // namespace twinsite::daemon

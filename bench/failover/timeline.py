@@ -73,7 +73,7 @@ def launched(node, guest):
 def spans(lines, guest, lun, pause, launch):
     """(phase, from, until) of all that the guest has waited for. LAUNCH: None for one that was not restarted."""
     begin, end = pause
-    first = lambda pattern: min((at for at, line in lines if re.search(pattern, line)), default=None)  # noqa: E731
+    first = lambda pattern: min((at for at, line in lines if re.search(pattern, line, re.I)), default=None)  # noqa: E731
     if noticed := first(r"state is now lost|Result of (monitor|asyncmon) operation for vm_.*: (not running|error)"):
         yield "notice", begin, noticed
     if (asked := first(r"Requesting fencing")) and (done := first(r"was terminated \(")):

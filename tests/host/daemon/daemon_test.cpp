@@ -62,7 +62,7 @@ TEST_F(NodeDaemon, tells_once_of_a_guest_that_dies_and_of_an_address_that_vanish
         metric 'notice_seconds_count{agent="vm"}')sh");
     EXPECT_THAT(shown,
                 ::testing::ContainsRegex(
-                    "vm_a asyncmon .*not running.*its process [0-9]+ crashed or was killed"));
+                    "vm_a asyncmon .*[Nn]ot running.*its process [0-9]+ crashed or was killed"));
     EXPECT_THAT(shown, HasSubstr("address 192.0.2.7 is gone"));
     EXPECT_THAT(shown, HasSubstr("3 heard, 3 told"));
     EXPECT_THAT(shown, HasSubstr("notice_seconds_count{agent=\"vm\"} 2"));
@@ -144,7 +144,7 @@ for i in range(20000):
         crm_resource --resource vm_a --restart; watched vm_a; kill -9 $(guest a); await 10 '[ $(told) = 1 ]'
         crm_resource --wait
         pkill -9 -x pacemaker-execd
-        await 60 '[ $(grep -c "Result of monitor operation for vm_a.*: ok" /var/log/pacemaker/pacemaker.log) = 4 ]'
+        await 60 '[ $(grep -ci "Result of monitor operation for vm_a.*: ok" /var/log/pacemaker/pacemaker.log) = 4 ]'
         kill -9 $(guest a); await 10 '[ $(told) = 2 ]')sh"),
                 HasSubstr("grown by 0 times 8 MiB, 0 times 4 descriptors, 0 told"));
 }
