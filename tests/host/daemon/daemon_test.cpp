@@ -17,13 +17,13 @@ watched() { await 30 "twinsited status | grep ^$1"; }
 guest() { pgrep -f "guest=$1,"; }
 told() { grep -c 'Pacemaker was told' /tmp/twinsited.log || true; }
 metric() { python3 -c "import urllib.request as u; print(u.urlopen('http://127.0.0.1:9943/metrics').read().decode())" | grep -F "$1"; }
-# As Pacemaker's executor calls it. Prints the exit code, and whether it loaded libvirt.
+# As Pacemaker's executor calls it. Prints the exit code, and whether it loaded more than the C library.
 monitor() {
     local code=0
     env PCMK_service=test OCF_RESOURCE_INSTANCE=by_hand OCF_RESKEY_config=/etc/twinsite/vm/a.xml \
         OCF_RESKEY_CRM_meta_interval=10000 OCF_RESKEY_CRM_meta_timeout=4000 LD_DEBUG=files \
         /usr/lib/ocf/resource.d/twinsite/vm monitor 2>/tmp/loaded || code=$?
-    grep -q libvirt.so /tmp/loaded && echo "$code looked" || echo "$code answered"
+    grep 'calling init' /tmp/loaded | grep -qvE 'libc[.]so|ld-linux' && echo "$code looked" || echo "$code answered"
 }
 answered() { await 20 '[ "$(monitor)" = "0 answered" ]'; }
 )sh";
