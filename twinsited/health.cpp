@@ -77,6 +77,41 @@ Symptom of_links(const Reading& now, const Reading& earlier) {
     return symptom;
 }
 
+/// SENSOR is "CHIP/fan1_alarm".
+std::string part_of(std::string_view sensor) {
+    const std::string_view attribute = sensor.substr(sensor.rfind('/') + 1);
+    return attribute.starts_with("fan") || attribute.starts_with("temp") ? "cooling" : "power";
+}
+
+/// A part is well only when all of its wired sensors say so.
+Symptoms of_alarms(const std::vector<Alarm>& alarms, const std::set<std::string>& wired) {
+    Symptoms found;
+    std::set<std::string> silent = wired;
+    std::set<std::string> fans; // one with two alarms is one
+    for (const Alarm& alarm : alarms) {
+        if (silent.erase(alarm.sensor) == 0) {
+            continue;
+        }
+        Symptom& symptom = found[part_of(alarm.sensor)];
+        if (alarm.raised) {
+            const bool is_fan = alarm.kind == Alarm::Kind::fan;
+            if (is_fan) {
+                fans.insert(
+                    alarm.sensor.substr(0, alarm.sensor.find('_', alarm.sensor.rfind('/'))));
+            }
+            worsen(symptom, is_fan && fans.size() == 1 ? Level::yellow : Level::red,
+                   "sensor " + alarm.sensor + " is raised");
+        }
+    }
+    for (const std::string& sensor : silent) {
+        const auto part = found.find(part_of(sensor));
+        if (part != found.end() && part->second.level == Level::green) {
+            found.erase(part);
+        }
+    }
+    return found;
+}
+
 } // namespace
 
 std::string_view to_string(Level level) {
@@ -92,10 +127,15 @@ Symptom worst_of(const Symptoms& symptoms) {
 }
 
 Symptoms diagnose(const Reading& now, const Reading& earlier, const std::set<std::string>& wired) {
-    Symptoms found{{"memory", of_memory(now, earlier)},
-                   {"network", of_links(now, earlier)},
-                   {"cooling", {}},
-                   {"power", {}}};
+    Symptoms found = of_alarms(now.alarms, wired);
+    // After a machine check the kernel's log is a sensor, too.
+    if (const Symptom memory = of_memory(now, earlier);
+        now.has_ecc || now.machine_checks > 0 || memory.level != Level::green) {
+        found["memory"] = memory;
+    }
+    if (!now.link_errors.empty()) {
+        found["network"] = of_links(now, earlier);
+    }
     if (now.disks) {
         found["disks"] = of_disks(*now.disks);
     }
@@ -103,14 +143,6 @@ Symptoms diagnose(const Reading& now, const Reading& earlier, const std::set<std
         worsen(found["pressure"],
                level_of(static_cast<std::uint64_t>(*now.stalled_percent), stalled_percent),
                "tasks stand still for lack of memory");
-    }
-    unsigned fans = 0;
-    for (const Alarm& alarm : now.alarms) {
-        if (alarm.raised && wired.contains(alarm.sensor)) {
-            const bool spare = alarm.kind == Alarm::Kind::fan && ++fans == 1;
-            worsen(found[alarm.kind == Alarm::Kind::supply ? "power" : "cooling"],
-                   spare ? Level::yellow : Level::red, "sensor " + alarm.sensor + " is raised");
-        }
     }
     return found;
 }
@@ -130,7 +162,8 @@ void Health::take(Reading reading, TimePoint now) {
         take(parts_[name], symptom, now);
     }
     for (auto& [name, part] : parts_) {
-        if (!found.contains(name)) {
+        part.known = found.contains(name);
+        if (!part.known) {
             part.calm_since = now; // unknown is not well
         }
     }
@@ -161,6 +194,9 @@ void Health::take(Part& part, const Symptom& seen, TimePoint now) const {
 Symptoms Health::shown() const {
     Symptoms shown;
     for (const auto& [name, part] : parts_) {
+        if (!part.known && part.shown.level == Level::green) {
+            continue;
+        }
         shown[name] = part.shown;
         if (part.times_red > 1) {
             shown[name].reason += " (twice now: after the repair, systemctl reload twinsited)";

@@ -46,7 +46,8 @@ struct Alarm {
 /// One look at all sensors. Counts are since the boot.
 struct Reading {
     std::optional<std::vector<DiskReading>> disks{};
-    std::uint64_t corrected_errors = 0; ///< of the memory
+    bool has_ecc = false; ///< the counts of all memory controllers were read, and there are some
+    std::uint64_t corrected_errors = 0;
     std::uint64_t uncorrected_errors = 0;
     std::uint64_t machine_checks = 0;
     std::vector<Alarm> alarms{};
@@ -80,6 +81,7 @@ private:
         unsigned times_red = 0;
         TimePoint calm_since{};
         std::deque<Level> recent;
+        bool known = false; ///< at the last reading
     };
     void take(Part& part, const Symptom& seen, TimePoint now) const;
 

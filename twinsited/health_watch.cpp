@@ -169,7 +169,8 @@ std::string HealthWatch::text() const {
                   "\"drain_unhealthy\".\n";
     }
     return fmt::format("{}{}Nothing is known against: {}\n\n", others,
-                       state_.trouble.empty() ? "" : state_.trouble + "\n", join(green, ", "));
+                       state_.trouble.empty() ? "" : state_.trouble + "\n",
+                       green.empty() ? "(no sensor can be read)" : join(green, ", "));
 }
 
 } // namespace twinsite::daemon

@@ -62,16 +62,27 @@ void read_chip(const fs::path& chip, std::vector<Alarm>& alarms) {
     const std::string device = fs::read_symlink(chip / "device", none).filename();
     const std::string name = printable(trim(read_file(chip / "name").value_or("hwmon"))) +
                              (none ? "" : "@" + printable(device));
-    std::set<std::string> fans; // one with two alarms is one
     for (const fs::path& file : entries_of(chip)) {
         const std::string attribute = file.filename();
         const auto kind = kind_of(attribute);
         const auto value = kind ? number_in(file) : std::nullopt;
-        if (kind && value &&
-            (*kind != Alarm::Kind::fan || *value == 0 ||
-             fans.insert(attribute.substr(0, attribute.find('_'))).second)) {
+        if (kind && value) {
             alarms.push_back(
                 {*kind, fmt::format("{}/{}", name, printable(attribute)), *value != 0});
+        }
+    }
+}
+
+void read_memory(const fs::path& controllers, Reading& reading) {
+    bool all_read = true;
+    for (const fs::path& controller : entries_of(controllers)) {
+        if (controller.filename().native().starts_with("mc")) {
+            const auto corrected = number_in(controller / "ce_count");
+            const auto uncorrected = number_in(controller / "ue_count");
+            reading.corrected_errors += corrected.value_or(0);
+            reading.uncorrected_errors += uncorrected.value_or(0);
+            all_read = all_read && corrected && uncorrected;
+            reading.has_ecc = all_read;
         }
     }
 }
@@ -150,19 +161,16 @@ Reading read_sensors(const fs::path& root) {
     Reading reading{.disks = read_smart(root / smart_file),
                     .stalled_percent = pressure_value(
                         read_file(root / "proc/pressure/memory").value_or(""), "full", "avg60")};
-    for (const fs::path& controller : entries_of(root / "sys/devices/system/edac/mc")) {
-        reading.corrected_errors += number_in(controller / "ce_count").value_or(0);
-        reading.uncorrected_errors += number_in(controller / "ue_count").value_or(0);
-    }
+    read_memory(root / "sys/devices/system/edac/mc", reading);
     for (const fs::path& chip : entries_of(root / "sys/class/hwmon")) {
         read_chip(chip, reading.alarms);
     }
     for (const fs::path& interface : entries_of(root / "sys/class/net")) {
         std::error_code virtual_one;
-        if (fs::exists(interface / "device", virtual_one)) {
+        const auto crc = number_in(interface / "statistics/rx_crc_errors");
+        if (crc && fs::exists(interface / "device", virtual_one)) {
             reading.link_errors[printable(interface.filename().native())] =
-                number_in(interface / "statistics/rx_crc_errors").value_or(0) +
-                number_in(interface / "statistics/rx_frame_errors").value_or(0);
+                *crc + number_in(interface / "statistics/rx_frame_errors").value_or(0);
         }
     }
     return reading;

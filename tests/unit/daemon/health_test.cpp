@@ -73,6 +73,9 @@ TEST_F(HostHealth, each_sensor_is_heard) {
          "some avg10=99.00 avg60=99.00\nfull avg10=0.00 avg60=5.50 total=1\n", "pressure", yellow},
         {"proc/pressure/memory", "full avg10=0.00 avg60=20.00 total=1\n", "pressure", red}};
     set("sys/class/net/eth0/device", "");
+    for (const std::string& file : {edac + "ce_count", edac + "ue_count"}) {
+        set(file, "0");
+    }
     for (const auto& [file, text, part, level] : table) {
         health = Health(1h);
         set(file, "0");
@@ -113,6 +116,34 @@ TEST_F(HostHealth, it_gets_better_after_a_calm_hour_and_not_by_silence) {
     EXPECT_EQ(after(1), green);
 }
 
+TEST_F(HostHealth, a_part_without_a_sensor_is_not_called_well) {
+    set(supply, "1"); // an empty socket
+    after(10);
+    EXPECT_THAT(health.shown(), ::testing::IsEmpty());
+    set(supply, "0");
+    after(1);
+    EXPECT_TRUE(health.shown().contains("power"));
+    set(supply, "");
+    after(1);
+    EXPECT_THAT(health.shown(), ::testing::IsEmpty());
+}
+
+TEST_F(HostHealth, a_sensor_that_falls_silent_does_not_heal_its_part) {
+    set("sys/class/hwmon/hwmon3/in2_lcrit_alarm", "0");
+    set("sys/devices/system/edac/mc/mc0/ce_count", "0");
+    for (const char* file : {supply, "sys/devices/system/edac/mc/mc0/ue_count"}) {
+        health = Health(1h);
+        set(file, "0");
+        after(1);
+        set(file, "1");
+        EXPECT_EQ(after(3), red) << file;
+        set(file, "");
+        EXPECT_EQ(after(1000), red) << file;
+        set(file, "0");
+        EXPECT_EQ(after(360), green) << file;
+    }
+}
+
 TEST_F(HostHealth, a_restart_forgets_nothing) {
     set(supply, "0");
     after(1);
@@ -134,8 +165,8 @@ TEST_F(HostHealth, however_a_sensor_flaps_the_host_is_emptied_twice_at_most_and_
         bool raised = false;
         for (int i = 0; i < 2000; ++i) {
             raised ^= dice() % (1U << seed % 10) == 0;
-            flapping.take({.alarms = {{Alarm::Kind::supply, "a", raised}}}, now += 10s);
-            if ((flapping.shown().at("power").level == red) == (changes.size() % 2 == 0)) {
+            flapping.take({.alarms = {{Alarm::Kind::supply, "a/in1_fault", raised}}}, now += 10s);
+            if ((flapping.shown()["power"].level == red) == (changes.size() % 2 == 0)) {
                 changes.push_back(now);
             }
         }
