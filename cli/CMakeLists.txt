@@ -15,6 +15,8 @@ install(FILES ${PROJECT_SOURCE_DIR}/share/topology.schema.json DESTINATION ${TWI
 install(DIRECTORY ${PROJECT_SOURCE_DIR}/share/monitoring DESTINATION ${TWINSITE_DATA_DIR})
 install(DIRECTORY ${PROJECT_SOURCE_DIR}/share/systemd/ DESTINATION lib/systemd/system
         PATTERN 10-sandbox.conf EXCLUDE)
+install(DIRECTORY ${PROJECT_SOURCE_DIR}/share/systemd/pacemaker.service.d/
+        DESTINATION lib/systemd/system/pacemaker_remote.service.d)
 foreach(service load metrics site-map)
   install(FILES ${PROJECT_SOURCE_DIR}/share/systemd/10-sandbox.conf
           DESTINATION lib/systemd/system/twinsite-${service}.service.d)

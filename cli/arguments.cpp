@@ -391,7 +391,7 @@ void describe_nodes(CLI::App& app, Arguments& all) {
     auto* add = node->add_subcommand("add", "Add machines that have the packages to the cluster");
     add->add_option("NODE", all.add_nodes.nodes,
                     "NAME like=NODE addr=ADDRESS... outlet=PDU:OUTLET... [bmc=ADDRESS] "
-                    "[memory_mib=N] [cpus=N], for each")
+                    "[memory_mib=N] [cpus=N] [remote=true], for each")
         ->required();
     add->add_flag("--yes", all.add_nodes.yes, only_shown);
     add->callback(

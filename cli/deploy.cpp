@@ -196,7 +196,7 @@ private:
                 return false;
             }
             missing.clear();
-            for (const site::Node& node : topology_.nodes) {
+            for (const site::Node& node : topology_.members()) { // the apply brings the others
                 const site::NodeState* state = live->state.node(node.name);
                 if (state == nullptr || !state->online || state->pending) {
                     missing = node.name + " is no member yet";

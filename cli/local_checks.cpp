@@ -22,6 +22,11 @@ namespace {
 
 constexpr std::size_t shortest_key = 128; // KNET_MIN_KEY_LEN, libknet.h
 
+bool is_member(const site::Topology& topology, const std::string& name) {
+    const site::Node* node = topology.node(name);
+    return node != nullptr && !node->remote;
+}
+
 void check_key(const std::string& key, const std::filesystem::path& root,
                std::vector<site::Finding>& findings) {
     std::error_code error;
@@ -130,7 +135,7 @@ std::vector<site::Finding> check_corosync_here(const site::Topology& topology,
                                                const std::string& node,
                                                const std::filesystem::path& root) {
     std::vector<site::Finding> findings;
-    if (topology.node(node) == nullptr) {
+    if (!is_member(topology, node)) {
         return findings;
     }
     constexpr const char* name = "/etc/corosync/corosync.conf";
@@ -164,7 +169,7 @@ std::vector<site::Finding> check_sbd_here(const site::Topology& topology, const 
 std::vector<site::Finding> check_fencing_secrets_here(const site::Topology& topology,
                                                       const std::string& node) {
     std::vector<site::Finding> findings;
-    if (topology.node(node) == nullptr || ::geteuid() != 0) {
+    if (!is_member(topology, node) || ::geteuid() != 0) {
         return findings;
     }
     for (const std::string& file : deploy::fencing_secrets(topology)) {

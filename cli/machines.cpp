@@ -40,6 +40,11 @@ Status Machines::collect_files() {
                                 "it on one of them",
                                 own_name()));
     }
+    if (topology_.node(own_name())->remote) {
+        return fail(ErrorKind::conflict,
+                    fmt::format("{} is a remote node, and has not the cluster's keys: run it on {}",
+                                own_name(), topology_.members().front().name));
+    }
     const deploy::Sources sources{
         .topology = options_.topology, .drbd_handler = TWINSITE_DRBD_HANDLER, .new_key = new_key()};
     for (const site::Node& node : topology_.nodes) {

@@ -87,7 +87,7 @@ Exit empty(const Options& options, const std::string& node, bool yes) {
 Result<std::string> with_ids(std::string text, const site::Topology& topology,
                              const std::vector<std::string>& leaving) {
     std::uint32_t place = 0;
-    for (const site::Node& node : topology.nodes) {
+    for (const site::Node& node : topology.members()) {
         if (std::ranges::find(leaving, node.name) == leaving.end() && node.id != ++place) {
             text = TRY(config::set_member(text,
                                           std::array<std::string_view, 3>{"nodes", node.name, "id"},
@@ -109,6 +109,21 @@ Status take_out(Machines& machines, const site::Topology& topology, const std::s
         TRY(machines.take({deploy::leaving_step(topology, node)}));
     }
     return forget(machines, node);
+}
+
+/// Only when the cluster has let go of them: it would try to connect again. One that does not
+/// answer has no part in it any more, whatever runs there.
+Status end_remote_nodes(Machines& machines, const site::Topology& topology,
+                        const std::vector<std::string>& names) {
+    for (const std::string& name : names) {
+        const Status ended = topology.node(name)->remote
+                                 ? machines.take({deploy::leaving_step(topology, name)})
+                                 : Status();
+        if (!ended && ended.error().kind != ErrorKind::unreachable) {
+            return ended;
+        }
+    }
+    return {};
 }
 
 /// DONE: how it went with Corosync's new list.
@@ -190,9 +205,11 @@ Exit run_node_remove(const Options& options, const RemoveNodesOptions& remove) {
         return report(options, may.error(), Exit::findings);
     }
     const Removal removal{
-        .section = "nodes", .names = remove.names, .prepare = [&](std::string text) {
-            return with_ids(std::move(text), topology, remove.names);
-        }};
+        .section = "nodes",
+        .names = remove.names,
+        .prepare =
+            [&](std::string text) { return with_ids(std::move(text), topology, remove.names); },
+        .clean_up = [&] { return end_remote_nodes(machines, topology, remove.names); }};
     if (const auto possible = try_removal(options, topology, removal); !possible) {
         return report(options, possible.error(), Exit::findings);
     }
@@ -208,7 +225,7 @@ Exit run_node_remove(const Options& options, const RemoveNodesOptions& remove) {
         if (const Exit emptied = empty(options, name, remove.yes); emptied != Exit::fine) {
             return emptied;
         }
-        if (!remove.yes) {
+        if (!remove.yes || topology.node(name)->remote) {
             continue;
         }
         if (const auto gone = take_out(machines, topology, name, state->online); !gone) {

@@ -235,6 +235,23 @@ Standing standing_of(std::string_view node_state, std::string_view resource) {
     return expected_down || is_told_to_shut_down(state) ? Standing::leaving : Standing::online;
 }
 
+std::vector<std::string> remote_nodes_in(std::string_view node_states) {
+    const auto document = xml::parse(node_states);
+    if (!document) {
+        return {};
+    }
+    auto states = xml::root_of(*document).children("node_state");
+    states.push_back(xml::root_of(*document)); // a single one comes without a wrapper
+    std::vector<std::string> names;
+    for (const xml::Element& state : states) {
+        if (is_remote(state) && holds(state.attribute("in_ccm")) &&
+            is_node_name(state.attribute("uname"))) {
+            names.push_back(state.attribute("uname"));
+        }
+    }
+    return names;
+}
+
 Status announce_handover(const Context& context, const std::string& target) {
     if (!context.request.is_from_pacemaker()) {
         return {};

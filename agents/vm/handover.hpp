@@ -6,6 +6,7 @@
 #include "agents/vm/context.hpp"
 
 #include <string>
+#include <vector>
 
 namespace twinsite::vm {
 
@@ -20,6 +21,9 @@ enum class Standing {
 
 /// Of the resource RESOURCE's target, from its <node_state>; pure.
 [[nodiscard]] Standing standing_of(std::string_view node_state, std::string_view resource);
+
+/// Those that are connected, of the <node_state>s in what `cibadmin --xpath` printed; pure.
+[[nodiscard]] std::vector<std::string> remote_nodes_in(std::string_view node_states);
 
 /// Before a migration. Error: TARGET may not have heard of it, so the guest must stay.
 [[nodiscard]] Status announce_handover(const Context& context, const std::string& target);

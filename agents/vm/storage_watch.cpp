@@ -1,6 +1,7 @@
 #include "agents/vm/storage_watch.hpp"
 
 #include "agents/vm/context.hpp"
+#include "agents/vm/handover.hpp"
 
 #include <twinsite/base/text.hpp>
 #include <twinsite/log/log.hpp>
@@ -94,6 +95,13 @@ std::vector<std::string> other_hosts(const Context& context, const Deadline& dea
         return {};
     }
     std::vector<std::string> hosts = split(*members);
+    const auto remote =
+        context.commands.run_ok({{tool(context, "cibadmin"), "--query", "--no-children", "--xpath",
+                                  "/cib/status/node_state[@remote_node='true']"},
+                                 {},
+                                 {}},
+                                deadline.within(context.clock, question_timeout));
+    std::ranges::move(remote_nodes_in(remote.value_or("")), std::back_inserter(hosts));
     std::erase(hosts, context.request.meta("on_node"));
     // Each time another one first: one that takes long must not use up the time of all.
     if (!hosts.empty()) {

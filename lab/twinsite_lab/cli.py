@@ -131,7 +131,7 @@ def up(arguments):
     if not arguments.bare and not arguments.empty:
         wait_for_cluster(layout, max(180, 30 * len(layout.nodes)))
         say(f"the cluster has formed ({time.monotonic() - began:.0f} s)")
-        first = next(iter(layout.nodes.values()))
+        first = next(iter(layout.members.values()))
         print(remote.call(first, "twinsite", "apply", "--yes", timeout=60).stdout, end="", flush=True)
         wait_until_settled(first, arguments.settle or max(180, 30 * len(layout.luns), 30 * len(layout.nodes)))
     say(f"up after {time.monotonic() - began:.0f} s; it ends by itself in {arguments.seconds // 60} minutes")
@@ -163,7 +163,7 @@ def view_of(node):
     except (LabError, ElementTree.ParseError):  # while the cluster forms, crm_mon may wait for its CIB
         return None, frozenset()
     dc = view.find("./summary/current_dc")
-    members = (entry for entry in view.iterfind("./nodes/node")
+    members = (entry for entry in view.iterfind("./nodes/node[@type='member']")
                if (entry.get("online"), entry.get("pending"), entry.get("unclean")) == ("true", "false", "false"))  # fmt: skip
     return dc.get("name") if dc is not None else None, frozenset(entry.get("name") for entry in members)
 
@@ -172,12 +172,12 @@ def wait_for_cluster(layout, timeout):
     """Until all nodes agree: one DC, and everybody has joined it. Before that a change could be lost in a merge."""
     deadline = time.monotonic() + timeout
     while True:
-        first, *others = layout.nodes.values()
+        first, *others = layout.members.values()
         dc, members = view_of(first)
         views = {(dc, members)}
-        if members == set(layout.nodes):  # before that, asking all only keeps them from joining
+        if members == set(layout.members):  # before that, asking all only keeps them from joining
             views.update(map(view_of, others))
-        if len(views) == 1 and dc and members == set(layout.nodes):
+        if len(views) == 1 and dc and members == set(layout.members):
             return
         if time.monotonic() > deadline:
             raise LabError(f"after {timeout} s the nodes see: " + "; ".join(

@@ -126,7 +126,7 @@ def lay_out_etc(layout, twinsite, empty, real=None):
         f"{node.cluster} {node.name}\n" for node in layout.nodes.values()))  # fmt: skip
     if empty:
         etc = STATE / "admin" / "etc"
-        write(STATE / "admin" / "node", next(iter(layout.nodes)))
+        write(STATE / "admin" / "node", next(iter(layout.members)))
     write(etc / "twinsite" / "topology.json", layout.path.read_text())
     for name, pdu in layout.topology.get("pdus", {}).items():
         write(etc / "twinsite" / f"{name}.secret", pdus.secret_of(name, pdu) + "\n", 0o600)
@@ -147,7 +147,7 @@ def lay_out_nodes(layout):
     for node in layout.nodes.values():
         identity = uuid.uuid5(NAMES, "host-" + node.name)
         values = {
-            "STATE": STATE, "MANAGEMENT": node.management,
+            "STATE": STATE, "MANAGEMENT": node.management, "REMOTE": "yes" if node.remote else "",
             "DISK_ALIASES": shlex.quote(" ".join(f"{device}:{alias}" for alias, device in node.aliases.items())),
             "HOST_UUID": identity, "MACHINE_ID": identity.hex, "TIME_ZONE": TIME_ZONES[node.number % len(TIME_ZONES)],
             "LOOP_DISKS": ",".join(f"{device_of(index)}:{name}" for index, name in enumerate(node.disks) if index >= OWN_DISK),

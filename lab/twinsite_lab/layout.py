@@ -42,6 +42,7 @@ class Node:
     storage: str
     management: str
     memory_mib: int
+    remote: bool = False  # runs Pacemaker Remote instead of Corosync
     disks: list = field(default_factory=list)  # names of volumes, in the order of /dev/ubda, /dev/ubdb, ...
     outlets: list = field(default_factory=list)  # (PDU, outlet)
     aliases: dict = field(default_factory=dict)  # what the topology calls a disk -> the device that it is
@@ -96,8 +97,10 @@ class Layout:
                 storage=spec["addresses"].get("storage", ""),
                 management=f"{MANAGEMENT}.{11 + index}",
                 memory_mib=self.node_mib or spec.get("memory_mib", 640),
+                remote=spec.get("remote", False),
                 outlets=[(supply["pdu"], supply["outlet"]) for supply in spec.get("power", []) if "pdu" in supply],
             )
+        self.members = {name: node for name, node in self.nodes.items() if not node.remote}
         self.pdus = {
             name: Pdu(name, spec["site"], spec["address"], spec.get("port", SNMP))
             for name, spec in self.topology.get("pdus", {}).items()

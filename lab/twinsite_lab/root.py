@@ -32,6 +32,10 @@ CUSTOMISE = [
     # only by the older system call, which newer versions of mount(8) have to be told.
     r"""printf '#!/bin/sh\nexport LIBMOUNT_FORCE_MOUNT2=always\nmount -t hostfs -o "$lab_source" none /mnt && exec /bin/sh /mnt/init\n' > "$1"/sbin/lab-init"""
     '; chmod 755 "$1"/sbin/lab-init',
+    # For remote nodes. Its package does not go with pacemaker's.
+    r"""set -e; cd "$(mktemp -d)"; APT_CONFIG="$MMDEBSTRAP_APT_CONFIG" apt-get -qq download pacemaker-remote
+    dpkg-deb -x ./*.deb .; cp usr/sbin/pacemaker-remoted "$1/usr/sbin/"
+    cp "$(find . -name pacemaker_remote.service)" "$1/lib/systemd/system/"; rm -r "$PWD" """,
     # A kernel for guests that run a real Linux (tests/host/vm/linux-guest), not installed as the root's own. After
     # Debian 13 the image and its modules are packages of their own.
     r"""set -e; cd "$(mktemp -d)"; export APT_CONFIG="$MMDEBSTRAP_APT_CONFIG"

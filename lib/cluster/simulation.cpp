@@ -154,6 +154,36 @@ void is_out_of_sight(Xml& state) {
     });
 }
 
+bool is_remote(const Xml& state) {
+    return state.get("remote_node") == "true";
+}
+
+/// Below ELEMENT, the monitor of the connection to NODE has timed out.
+void time_out_connection(Xml& element, const std::string& node) {
+    for (Xml& child : element.children) {
+        if (element.name == "lrm_resource" && element.get("id") == node &&
+            child.get("operation") == "monitor" && child.get("interval") != "0") {
+            child.set("op-status", "2");
+            child.set("rc-code", "1");
+        }
+        time_out_connection(child, node);
+    }
+}
+
+/// The scheduler takes for granted that a connection which it starts will work.
+void keep_disconnected(Xml& cib, const std::string& node) {
+    const std::string id = "unreachable-" + node;
+    cib.ensure("configuration")
+        .ensure("constraints")
+        .add({"rsc_location",
+              {{"id", id}, {"rsc", node}},
+              {{"rule",
+                {{"id", id + "-rule"}, {"score", "-INFINITY"}},
+                {{"expression",
+                  {{"id", id + "-expr"}, {"attribute", "#uname"}, {"operation", "defined"}},
+                  {}}}}}});
+}
+
 /// What the mirror agent publishes then.
 void is_not_to_be_promoted(Xml& state, const std::string& mirror) {
     const std::string name = "master-" + mirror;
@@ -184,10 +214,18 @@ void happen(Xml& cib, const Event& event) {
         is_not_to_be_promoted(state_of(cib, failed.node), failed.mirror);
     }
     for (const std::string& node : event.failed_nodes) {
-        fails(state_of(cib, node));
+        if (is_remote(state_of(cib, node))) {
+            time_out_connection(cib.ensure("status"), node);
+            keep_disconnected(cib, node);
+        } else {
+            fails(state_of(cib, node));
+        }
     }
     for (const std::string& node : event.lost_nodes) {
         is_out_of_sight(state_of(cib, node));
+        if (is_remote(state_of(cib, node))) {
+            keep_disconnected(cib, node);
+        }
     }
     if (event.quorum_lost) {
         cib.set("have-quorum", "0");

@@ -62,6 +62,20 @@ void add_resources(const Xml& parent, site::ClusterState& state) {
     }
 }
 
+/// The scheduler shows a remote node as it was last heard of, also when the member that heard it is
+/// lost.
+void doubt_remote_node(site::NodeState& node, const site::ClusterState& state) {
+    if (const site::ResourceState* connection = state.resource(node.name)) {
+        for (const site::Instance& instance : connection->running) {
+            const site::NodeState* member = state.node(instance.node);
+            if (member != nullptr && member->unclean) {
+                node.online = false;
+                node.unclean = true;
+            }
+        }
+    }
+}
+
 Result<site::ClusterState> state_of(const Xml& cib, const Xml& answer) {
     const Xml* status = answer.child("cluster_status");
     const Xml* nodes = status == nullptr ? nullptr : status->child("nodes");
@@ -83,6 +97,11 @@ Result<site::ClusterState> state_of(const Xml& cib, const Xml& answer) {
     }
     if (const Xml* resources = status->child("resources")) {
         add_resources(*resources, state);
+    }
+    for (std::size_t i = 0; i < state.nodes.size(); ++i) {
+        if (nodes->children[i].get("type") == "remote") {
+            doubt_remote_node(state.nodes[i], state);
+        }
     }
     return state;
 }

@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cctype>
 #include <unordered_set>
 
 namespace twinsite::config {
@@ -26,7 +27,7 @@ void number_nodes(site::Topology& topology, Problems& problems) {
     }
     std::uint32_t next = 1;
     for (site::Node& node : topology.nodes) {
-        while (node.id == 0) {
+        while (node.id == 0 && !node.remote) {
             if (taken.insert(next).second) {
                 node.id = next;
             }
@@ -54,16 +55,44 @@ void choose_drbd_versions(site::Topology& topology) {
 
 void check_links(const site::Topology& topology, Problems& problems) {
     constexpr std::size_t most_links = 8; // knet
+    const auto first = std::ranges::find(topology.nodes, false, &site::Node::remote);
     for (const site::Node& node : topology.nodes) {
         const std::size_t links = node.cluster_addresses.size();
         if (links == 0 || links > most_links ||
-            links != topology.nodes[0].cluster_addresses.size()) {
+            (!node.remote && links != first->cluster_addresses.size())) {
             problems.add("schema-invalid",
                          below(below(below("/nodes", node.name), "addresses"), "cluster"),
                          links == 0 ? "a node needs at least one cluster address"
                                     : "every node needs the same number of cluster addresses",
                          "List one address per network, for every node in the same order.");
         }
+    }
+}
+
+/// What needs Corosync's memberships cannot be on a node without them.
+void check_remote_node(const site::Topology& topology, const site::Node& node, Problems& problems) {
+    const auto refuse = [&](std::string_view key, std::string_view why, std::string remedy) {
+        problems.add("schema-invalid", below(below("/nodes", node.name), key),
+                     fmt::format("{} is a remote node: {}", node.name, why), std::move(remedy));
+    };
+    const bool breaks_ties = std::ranges::any_of(
+        topology.luns, [&](const site::Lun& lun) { return lun.mirror.tiebreaker == node.name; });
+    if (node.storage || breaks_ties) {
+        refuse(
+            node.storage ? "roles" : "remote",
+            "a mirror there could not count the votes that it has lost",
+            "Leave it the role \"compute\" alone, and no part in a mirror; or make it a member.");
+    }
+    if (node.id != 0) {
+        refuse("id", "Corosync does not know it", "Take \"id\" out.");
+    }
+    if (std::isdigit(static_cast<unsigned char>(node.name.c_str()[0])) != 0) {
+        refuse("remote", "its name becomes the id of a resource, which cannot begin with a digit",
+               "Rename the host, or make it a member.");
+    }
+    if (std::ranges::count(topology.members(), node.site, &site::Node::site) == 0) {
+        refuse("remote", "no member of its site could manage it when the sites lose each other",
+               "Make one node of each site a member.");
     }
 }
 
@@ -80,6 +109,11 @@ Result<Loaded> parse_topology(std::string_view text) {
     choose_drbd_versions(topology);
     number_nodes(topology, problems);
     check_links(topology, problems);
+    for (const site::Node& node : topology.nodes) {
+        if (node.remote) {
+            check_remote_node(topology, node, problems);
+        }
+    }
     check_references(topology, problems);
     check_members(topology, problems);
 

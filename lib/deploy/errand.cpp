@@ -6,7 +6,11 @@
 #include <twinsite/deploy/session.hpp>
 
 #include <fmt/format.h>
+#include <grp.h>
+#include <sys/stat.h>
+#include <unistd.h>
 
+#include <cerrno>
 #include <filesystem>
 
 namespace twinsite::deploy {
@@ -18,6 +22,25 @@ constexpr int ssh_failed = 255;
 constexpr int not_found = 127;
 constexpr int wrong_usage = 2;
 
+/// The content comes last, so that a run which is killed leaves a file that still differs.
+Status write_for_group(const NodeFile& file) {
+    const group* found = ::getgrnam(file.group.c_str()); // NOLINT(concurrency-mt-unsafe)
+    if (found == nullptr) {
+        return fail(
+            ErrorKind::not_installed,
+            fmt::format("{} is for the group {}, and there is none", file.path, file.group));
+    }
+    const gid_t id = found->gr_gid;
+    if (std::error_code unknown; !std::filesystem::exists(file.path, unknown)) {
+        TRY(replace_file(file.path, "", file.mode));
+    }
+    if (::chown(file.path.c_str(), ::geteuid(), id) != 0 ||
+        ::chmod(file.path.c_str(), file.mode) != 0) {
+        return fail(error_from_errno(errno, file.path));
+    }
+    return rewrite_file(file.path, file.content);
+}
+
 Status write(const NodeFile& file) {
     const std::filesystem::path path(file.path);
     if (!path.is_absolute()) {
@@ -25,8 +48,10 @@ Status write(const NodeFile& file) {
     }
     std::error_code error;
     std::filesystem::create_directories(path.parent_path(), error);
-    return error ? Status(fail(error_from_errno(error.value(), path.parent_path().string())))
-                 : replace_file(path, file.content, file.mode);
+    if (error) {
+        return fail(error_from_errno(error.value(), path.parent_path().string()));
+    }
+    return file.group.empty() ? replace_file(path, file.content, file.mode) : write_for_group(file);
 }
 
 /// What a person does about it, for the three mistakes that everybody makes once.

@@ -65,11 +65,15 @@ Result<T> parsed(std::string_view text, const Function& read) {
 // The library finds these by the namespace of their argument.
 
 void to_json(Json& json, const NodeFile& file) {
-    json = {{"path", file.path}, {"mode", file.mode}, {"content", to_hex(file.content)}};
+    json = {{"path", file.path},
+            {"mode", file.mode},
+            {"group", file.group},
+            {"content", to_hex(file.content)}};
 }
 void from_json(const Json& json, NodeFile& file) {
     json.at("path").get_to(file.path);
     json.at("mode").get_to(file.mode);
+    file.group = json.value("group", "");
     file.content = from_hex(json.at("content"));
 }
 
@@ -99,8 +103,8 @@ NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(MirrorReport, name, copy, promoted, error)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(ReachReport, address, error)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(NodeReport, name, system, versions, time_ms, zone, memory_mib,
                                    watchdog, cluster_runs, sample_cluster, cluster, cluster_error,
-                                   qdevice_certificates, disks, mirrors, reach, migration_error,
-                                   differing)
+                                   connected, qdevice_certificates, disks, mirrors, reach,
+                                   migration_error, differing)
 
 std::string to_text(const Errand& errand, std::string_view version) {
     Json json{{"twinsite", version}, {"write", errand.write}};

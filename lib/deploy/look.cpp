@@ -25,7 +25,8 @@ struct Installed {
     const char* name;
     std::vector<std::string> argv;
 };
-const std::array<Installed, 5> programs{{{"Pacemaker", {"pacemakerd", "--version"}},
+const std::array<Installed, 6> programs{{{"Pacemaker", {"pacemakerd", "--version"}},
+                                         {"Pacemaker Remote", {"pacemaker-remoted", "--version"}},
                                          {"Corosync", {"corosync", "-v"}},
                                          {"DRBD", {"modinfo", "-F", "version", "drbd"}},
                                          {"libvirt", {"libvirtd", "--version"}},
@@ -86,6 +87,15 @@ void look_at_cluster(NodeReport& report, process::CommandRunner& runner, const C
             {.argv = {"corosync-cmapctl", "totem.", "nodelist."}, .input = {}, .environment = {}},
             Deadline::after(clock, timeout)),
         read_file(corosync_file), read_file(fmt::format("{}/cib.xml", cib_folder)));
+    if (!report.cluster_runs && !report.sample_cluster &&
+        report.versions.contains("Pacemaker Remote")) {
+        // Pacemaker's tools work there only through a member's connection.
+        const auto name =
+            runner.run_ok({{"crm_attribute", "--name=cluster-name", "--query", "--quiet"}, {}, {}},
+                          Deadline::after(clock, timeout));
+        report.connected = name.has_value();
+        report.cluster = name ? printable(trim(*name), 255) : report.cluster;
+    }
     std::error_code error;
     report.qdevice_certificates =
         std::filesystem::exists(fmt::format("{}/cert9.db", qdevice_folder), error);

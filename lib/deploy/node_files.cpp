@@ -12,6 +12,9 @@ constexpr unsigned private_mode = 0600;
 
 /// Passwords and keys that NODE reads itself.
 std::set<std::string> secrets_of(const site::Topology& topology, const site::Node& node) {
+    if (node.remote) {
+        return {}; // it fences nobody, and serves no LUN
+    }
     std::set<std::string> files = fencing_secrets(topology);
     for (const site::Lun& lun : topology.luns) {
         if (lun.has_replica_on(node.name)) {
@@ -53,9 +56,10 @@ std::set<std::string> fencing_secrets(const site::Topology& topology) {
 Result<std::vector<NodeFile>> files_for(const site::Topology& topology, const site::Node& node,
                                         const Sources& sources) {
     const std::string text = TRY(read_file(sources.topology, 64 * default_file_limit));
-    std::vector<NodeFile> files{
-        {.path = topology_file, .content = text},
-        {.path = corosync_file, .content = site::render_corosync(topology)}};
+    std::vector<NodeFile> files{{.path = topology_file, .content = text}};
+    if (!node.remote) {
+        files.push_back({.path = corosync_file, .content = site::render_corosync(topology)});
+    }
     for (const site::Lun& lun : topology.luns) {
         if (lun.has_member(node.name)) {
             files.push_back(
@@ -66,7 +70,7 @@ Result<std::vector<NodeFile>> files_for(const site::Topology& topology, const si
     if (topology.policy.isolation != site::Isolation::keep_home) {
         files.push_back({.path = "/etc/default/sbd", .content = site::render_sbd(node)});
     }
-    if (topology.wire.encryption) {
+    if (topology.wire.encryption && !node.remote) {
         const auto key = read_private_file(topology.wire.key_file);
         if (!key && key.error().kind != ErrorKind::not_found) {
             return fail(key.error());
@@ -74,6 +78,10 @@ Result<std::vector<NodeFile>> files_for(const site::Topology& topology, const si
         files.push_back({.path = topology.wire.key_file,
                          .content = key ? *key : sources.new_key,
                          .mode = 0400});
+    }
+    if (topology.has_remote_nodes()) {
+        TRY(copy(files, remote_key_file, 0640, "the key for remote nodes"));
+        files.back().group = "haclient"; // Pacemaker's controller is not root
     }
     for (const std::string& secret : secrets_of(topology, node)) {
         TRY(copy(files, secret, private_mode, "a key or password"));

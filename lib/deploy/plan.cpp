@@ -176,7 +176,11 @@ Step systemctl(const std::string& node, std::string what, std::vector<std::strin
 }
 
 /// Any of them that stays enabled starts Corosync at the next boot.
-std::vector<std::string> for_cluster_services(const char* verb, const Topology& topology) {
+std::vector<std::string> for_cluster_services(const char* verb, const Topology& topology,
+                                              const std::string& name) {
+    if (const site::Node* node = topology.node(name); node != nullptr && node->remote) {
+        return {verb, "--now", "pacemaker_remote"};
+    }
     std::vector<std::string> words{verb, "--now", "corosync", "pacemaker"};
     if (topology.policy.isolation == site::Isolation::arbitrated) {
         words.emplace_back("twinsite-arbiter");
@@ -192,6 +196,9 @@ std::vector<Step> fencing_steps(const Topology& topology, const Reports& reports
     std::vector<Step> steps;
     const auto questions = fencing_questions(topology);
     for (const auto& [asker, report] : reports) {
+        if (const site::Node* node = topology.node(asker); node != nullptr && node->remote) {
+            continue; // it fences nobody
+        }
         for (const FencingQuestion& each : questions) {
             const bool pdu = each.agent == "fence_netpdu";
             // Many hosts cannot reach their own BMC, and none has to.
@@ -322,7 +329,7 @@ std::vector<Step> sample_cluster_steps(const Reports& reports) {
 
 Step leaving_step(const Topology& topology, const std::string& node) {
     return systemctl(node, "end its part in the cluster",
-                     for_cluster_services("disable", topology));
+                     for_cluster_services("disable", topology, node));
 }
 
 std::vector<Step> service_steps(const Topology& topology, const Reports& reports) {
@@ -330,18 +337,22 @@ std::vector<Step> service_steps(const Topology& topology, const Reports& reports
     std::vector<Step> steps;
     for (const auto& [name, report] : reports) {
         const site::Node* node = topology.node(name);
-        if (report.cluster_runs || node == nullptr) {
+        if (report.cluster_runs || report.connected || node == nullptr) {
             continue;
         }
         if (needs_drbd(topology, *node)) {
             steps.push_back(systemctl(name, "leave the mirrors to Pacemaker", {"disable", "drbd"}));
         }
-        if (watchdogs) {
+        if (watchdogs && node->remote) {
+            // Debian has started it without, and sbd comes only with it.
+            steps.push_back(systemctl(name, "let sbd watch the node", {"enable", "sbd_remote"}));
+            steps.push_back(systemctl(name, "end Pacemaker Remote", {"stop", "pacemaker_remote"}));
+        } else if (watchdogs) {
             // It cannot be started by hand: Corosync brings it.
             steps.push_back(systemctl(name, "let sbd watch the node", {"enable", "sbd"}));
         }
         steps.push_back(
-            systemctl(name, "start the cluster", for_cluster_services("enable", topology)));
+            systemctl(name, "start the cluster", for_cluster_services("enable", topology, name)));
     }
     return steps;
 }

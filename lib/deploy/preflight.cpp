@@ -28,6 +28,9 @@ constexpr std::int64_t kernel_share = 16;
 
 std::vector<std::string> programs_for(const Topology& topology, const Node& node) {
     std::vector<std::string> names{"Pacemaker", "Corosync"};
+    if (node.remote) {
+        names = {"Pacemaker Remote"};
+    }
     if (needs_drbd(topology, node)) {
         names.emplace_back("DRBD");
     }
@@ -91,7 +94,14 @@ void check_cluster(const Topology& topology, const Node& node, const NodeReport&
     } else if (const auto ours = check_membership(topology, report); !ours) {
         checks.push_back({node.name, "cluster", Verdict::error, ours.error().message});
     }
-    if (!topology.witness.empty() && !report.cluster_runs && !report.qdevice_certificates) {
+    if (node.remote ? report.cluster_runs : report.connected) {
+        checks.push_back({node.name, "cluster", Verdict::error,
+                          fmt::format("it is a {1} now: say so in the topology, \"twinsite node "
+                                      "remove {0}\", and add it anew",
+                                      node.name, node.remote ? "member" : "remote node")});
+    }
+    if (!topology.witness.empty() && !node.remote && !report.cluster_runs &&
+        !report.qdevice_certificates) {
         checks.push_back(
             {node.name, "witness", Verdict::error,
              fmt::format(

@@ -33,6 +33,7 @@ twinsite_scenarios(disk_moves LABEL scenarios TIMEOUT 3600 SOURCES disk_moves_te
 twinsite_scenarios(load LABEL scenarios TIMEOUT 7200 SOURCES load_test.cpp)
 target_compile_definitions(test_cluster_load PRIVATE TWINSITE_LAB_FOLDER="${PROJECT_SOURCE_DIR}/lab")
 target_link_libraries(test_cluster_load PRIVATE nlohmann_json::nlohmann_json)
+twinsite_scenarios(remote LABEL scenarios TIMEOUT 3600 SOURCES remote_test.cpp empty_lab.cpp)
 twinsite_scenarios(losses LABEL scenarios TIMEOUT 2400 SOURCES losses_test.cpp)
 twinsite_scenarios(storage_network LABEL scenarios TIMEOUT 1200 SOURCES storage_network_test.cpp)
 twinsite_scenarios(safety LABEL scenarios TIMEOUT 6000 SOURCES safety_test.cpp)

@@ -14,6 +14,8 @@ namespace twinsite::deploy {
 
 inline constexpr const char* topology_file = "/etc/twinsite/topology.json";
 inline constexpr const char* corosync_file = "/etc/corosync/corosync.conf";
+/// Members and remote nodes know each other by it. Debian's packages make another on each machine.
+inline constexpr const char* remote_key_file = "/etc/pacemaker/authkey";
 
 /// Where the topology comes from, and the program that DRBD calls.
 struct Sources {

@@ -14,6 +14,7 @@ struct NodeFile {
     std::string path;
     std::string content;
     unsigned mode = 0644;
+    std::string group{}; ///< "" for root's
     bool operator==(const NodeFile&) const = default;
 };
 
@@ -86,6 +87,7 @@ struct NodeReport {
     bool sample_cluster = false;
     std::string cluster{};             ///< the name of any other that it runs or is configured for
     std::string cluster_error{};       ///< not "": which cluster it belongs to is unknown
+    bool connected = false;            ///< as a remote node, to the members of that cluster
     bool qdevice_certificates = false; ///< corosync-qdevice does not start without
     std::vector<DiskReport> disks{};
     std::vector<MirrorReport> mirrors{};

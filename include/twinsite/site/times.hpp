@@ -46,6 +46,9 @@ struct Times {
     [[nodiscard]] std::int64_t silent_dead_ms() const {
         return arbiter_device_timeout_ms + watchdog_ms + proof_margin_ms;
     }
+    /// A remote node is lost that has not answered for so long. Its daemon has no real-time
+    /// priority as Corosync has, so it gets twice the time.
+    [[nodiscard]] std::int64_t remote_timeout_s() const { return (2 * noticed_ms() + 999) / 1000; }
     /// Pacemaker's stonith-watchdog-timeout: the living side may learn of the cut at once, the
     /// dying one as late as it can. 0 with keep-home.
     [[nodiscard]] std::int64_t watchdog_timeout_seconds() const {
@@ -78,6 +81,12 @@ inline constexpr std::int64_t witness_gives_up_ms = witness_sync_timeout_ms * 8 
 /// before Corosync has settled, and three packets in a row may be lost on a wire full of resyncs.
 inline constexpr std::int64_t drbd_ping_interval_s = 2;
 inline constexpr std::int64_t drbd_ping_timeout_ds = 15;
+
+/// How often a remote node is asked whether it lives.
+inline constexpr std::int64_t remote_interval_s = 2;
+/// How often one that was lost is tried again. Each try can hold up other recoveries for
+/// remote_timeout_s().
+inline constexpr std::int64_t remote_reconnect_s = 60;
 
 /// What a BMC gets to switch its host off and on before the outlets are tried. One that is silent
 /// takes fence_ipmilan 20 s of it.

@@ -46,7 +46,9 @@ struct Node {
     /// Where disks of LUNs are made: "vg0", a volume group of LVM, or "vg0/thin", a thin pool in
     /// it.
     std::string pool;
-    std::uint32_t id = 0; ///< corosync's nodeid
+    std::uint32_t id = 0; ///< corosync's nodeid; 0 for a remote node
+    /// It runs Pacemaker Remote instead of Corosync: it has no vote, and a member manages it.
+    bool remote = false;
 
     [[nodiscard]] std::int64_t usable_mib() const { return memory_mib - reserve_mib; }
     /// Those of the cluster, of storage and of migrations, each once.
@@ -250,6 +252,9 @@ struct Topology {
     std::string drbd{}; ///< the version of mirrors that name none; "" when not stated
 
     [[nodiscard]] const Node* node(std::string_view name) const;
+    /// The nodes that run Corosync and have a vote: all but the remote ones.
+    [[nodiscard]] std::vector<Node> members() const;
+    [[nodiscard]] bool has_remote_nodes() const;
     [[nodiscard]] const Pdu* pdu(std::string_view name) const;
     /// DRBD 9's node-id of MEMBER, which stands in the metadata and must never change: the first
     /// copy in each site has that site's number, a third member has 2.

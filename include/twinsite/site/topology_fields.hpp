@@ -101,6 +101,10 @@ void describe(auto& file, Node& node) {
         "roles", Roles{node},
         {.required = true,
          .help = "\"storage\" may hold copies of LUNs, \"compute\" may run VMs; one or both"});
+    file.value("remote", node.remote,
+               {.cib = "server reconnect_interval",
+                .help = "A compute node that runs Pacemaker Remote instead of Corosync. It has no "
+                        "vote, and is reached at the first of its cluster addresses"});
     std::int64_t id = node.id;
     file.value("id", id,
                {.low = 1,

@@ -172,7 +172,7 @@ private:
     Status count_votes() {
         Names others;
         std::size_t here = 0;
-        for (const Node& node : topology_.nodes) {
+        for (const Node& node : topology_.members()) {
             if (lives(node.name)) {
                 ++here;
             } else if (!contains(plan_.dead, node.name)) {

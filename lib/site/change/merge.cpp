@@ -229,6 +229,17 @@ Status merge_nodes(Xml& live, const Xml& wanted) {
         const auto found =
             std::find_if(live.children.begin(), live.children.end(),
                          [&](const Xml& entry) { return entry.get("uname") == node.get("uname"); });
+        const bool remote = node.get("type") == "remote";
+        if (found == live.children.end() && remote) {
+            live.add(node);
+            continue;
+        }
+        if (found != live.children.end() && remote != (found->get("type") == "remote")) {
+            return fail(ErrorKind::conflict,
+                        fmt::format("{0} is a {1} in the cluster, and not in the topology: take "
+                                    "that back, \"twinsite node remove {0}\", and add it anew",
+                                    node.get("uname"), remote ? "member" : "remote node"));
+        }
         if (found == live.children.end()) {
             return fail(ErrorKind::conflict,
                         fmt::format("the cluster does not know the node {} yet; start Pacemaker "
@@ -316,7 +327,7 @@ Result<Xml> merge_cib(const Xml& live, const Xml& wanted) {
     }
     TRY(check_writable(live.get("validate-with")));
     take_back_health_strategy(*configuration, *want);
-    const auto owned = owned_resources(*configuration);
+    auto owned = owned_resources(*configuration);
     for (const Xml& section : want->children) {
         Xml& mine = configuration->ensure(section.name);
         Status done;
@@ -325,6 +336,7 @@ Result<Xml> merge_cib(const Xml& live, const Xml& wanted) {
         } else if (section.name == "nodes") {
             done = merge_nodes(mine, section);
         } else if (section.name == "resources") {
+            adopt_connections(mine, section, owned);
             done = check_conflicts(mine, section, owned);
             done = done ? merge_resources(mine, section, owned) : done;
         } else if (section.name == "constraints") {

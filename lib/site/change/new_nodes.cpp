@@ -23,7 +23,7 @@ Error wrong(std::string sentence) {
 }
 
 Result<std::vector<Description>> descriptions_in(const Values& arguments) {
-    const Values keys{"like", "addr", "outlet", "bmc", "memory_mib", "cpus"};
+    const Values keys{"like", "addr", "outlet", "bmc", "memory_mib", "cpus", "remote"};
     std::vector<Description> all;
     for (const std::string& argument : arguments) {
         const auto equals = argument.find('=');
@@ -106,6 +106,14 @@ Result<Node> node_from(const Topology& topology, Description said) {
     for (const std::string& value : said.values["cpus"]) {
         node.cpus = TRY(parse_integer(value, 1, INT32_MAX));
     }
+    for (const std::string& value : said.values["remote"]) {
+        node.remote = TRY(parse_boolean(value));
+    }
+    if (node.remote) {
+        node.storage = false;
+        node.compute = true;
+        node.pool.clear();
+    }
     node.name = said.name;
     return node;
 }
@@ -130,7 +138,7 @@ Result<std::vector<Node>> new_nodes(const Topology& topology, const Values& argu
         if (!node) {
             return fail(node.error().in(printable(said.name)));
         }
-        node->id = ++id;
+        node->id = node->remote ? 0 : ++id;
         nodes.push_back(*std::move(node));
     }
     return nodes;

@@ -52,6 +52,16 @@ std::unordered_set<std::string> owned_resources(const Xml& configuration) {
     return owned;
 }
 
+void adopt_connections(const Xml& live, const Xml& wanted, std::unordered_set<std::string>& owned) {
+    const Inventory there(live);
+    for (const Item& item : there.items()) {
+        const Xml* ours = item.is_connection() ? wanted.child_with_id(item.id) : nullptr;
+        if (ours != nullptr && ours->get("type") == "remote") {
+            owned.insert(item.id);
+        }
+    }
+}
+
 bool is_owned(const std::unordered_set<std::string>& owned, const Item& item) {
     return owned.contains(item.id) || owned.contains(item.group) || owned.contains(item.clone);
 }

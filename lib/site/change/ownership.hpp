@@ -15,6 +15,10 @@ namespace twinsite::site {
 /// The ids that the tag "twinsite" of a <configuration> lists: primitives, groups and clones.
 std::unordered_set<std::string> owned_resources(const Xml& configuration);
 
+/// Who names a remote node in the topology hands over the connection that pcs has made for it:
+/// there can be no second one, and removing it would stop what runs there. Of two <resources>.
+void adopt_connections(const Xml& live, const Xml& wanted, std::unordered_set<std::string>& owned);
+
 /// Whether ITEM, or the group or clone that it is in, is in OWNED.
 bool is_owned(const std::unordered_set<std::string>& owned, const Item& item);
 

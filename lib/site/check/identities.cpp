@@ -1,4 +1,5 @@
 #include "lib/site/model/fence_devices.hpp"
+#include "lib/site/model/our_resources.hpp"
 
 #include <twinsite/base/text.hpp>
 #include <twinsite/site/check.hpp>
@@ -122,6 +123,7 @@ void check_storage(const Topology& topology, std::vector<Finding>& findings) {
 void check_rendered_ids(const Topology& topology, std::vector<Finding>& findings) {
     Unique ids("id", findings, "Rename one of them: both become a resource of that id.");
     for (const Node& node : topology.nodes) {
+        ids.claim(node.remote ? node.name : "", fmt::format("/nodes/{}", node.name));
         for (const FenceDevice& device : fence_devices(topology, node)) {
             ids.claim(device.id, fmt::format("/nodes/{}/power", node.name));
         }
@@ -133,6 +135,16 @@ void check_rendered_ids(const Topology& topology, std::vector<Finding>& findings
         const std::string path = fmt::format("/luns/{}", lun.name);
         ids.claim(mirror_id(lun.name), path);
         ids.claim(mirror_clone_id(lun.name), path);
+    }
+    if (topology.has_remote_nodes()) { // whose ids have no prefix
+        const OurResources others(topology);
+        for (const Node& node : topology.nodes) {
+            const OurResource* other = node.remote ? others.find(node.name) : nullptr;
+            if (other != nullptr && !other->mirror) {
+                ids.claim(node.name, other->vm != nullptr ? "/vms/" + other->vm->name
+                                                          : "/luns/" + other->lun->name);
+            }
+        }
     }
 }
 

@@ -161,6 +161,15 @@ void check_arbitrated(const Topology& topology, std::vector<Finding>& findings) 
                "an etcd of two members stands still when one of them is lost: it is worse than one",
                "Name one member, or three.");
     }
+    for (const Node& node : topology.nodes) {
+        if (node.remote) {
+            refuse(fmt::format("/nodes/{}/remote", node.name),
+                   fmt::format("{} is a remote node and has no arbiter: in a cut the witness could "
+                               "not tell whether it lives",
+                               node.name),
+                   "Make it a member, or choose another policy.");
+        }
+    }
     for (const Vm& vm : topology.vms) {
         if (vm.luns.empty()) {
             refuse(

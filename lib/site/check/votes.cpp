@@ -10,8 +10,7 @@ namespace twinsite::site {
 namespace {
 
 std::int64_t votes_of(const Topology& topology, std::string_view site) {
-    return std::count_if(topology.nodes.begin(), topology.nodes.end(),
-                         [site](const Node& node) { return node.site == site; });
+    return std::ranges::count(topology.members(), site, &Node::site);
 }
 
 /// keep-home lets both sides go on because each holds half of all votes, so that the other cannot
@@ -36,7 +35,8 @@ void check_keep_home(const Topology& topology, std::vector<Finding>& findings) {
                          "fences the other, whose guests cannot write any more with {} of {} votes",
                          winner, std::max(first, second), loser, std::min(first, second), winner,
                          std::min(first, second), first + second),
-             "Make both sites equal, or choose \"majority\" with a witness and watchdogs."});
+             "Make both sites equal (remote nodes do not count), or choose \"majority\" with a "
+             "witness and watchdogs."});
     }
     if (!topology.witness.empty()) {
         findings.push_back(

@@ -85,6 +85,9 @@ void take_unnamed(Working& work, const UnnamedMembers& unnamed) {
     bool any = false;
     for (std::size_t i = 0; i < work.topology.nodes.size(); ++i) {
         Node& node = work.topology.nodes[i];
+        if (node.remote) {
+            continue;
+        }
         const auto id = work.node_attributes[i].find("#id");
         const auto mine =
             addresses_of(id == work.node_attributes[i].end() ? std::string{} : id->second);

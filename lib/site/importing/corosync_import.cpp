@@ -96,7 +96,7 @@ void take_members(Working& work, const CorosyncFile& file) {
             const auto found =
                 std::find_if(file.members.begin(), file.members.end(),
                              [&](const auto& member) { return is_it(member.second); });
-            if (found != file.members.end()) {
+            if (found != file.members.end() && !node.remote) {
                 node.cluster_addresses = found->second.addresses();
                 node.id = found->second.id == 0 ? node.id : found->second.id;
                 break;
@@ -213,7 +213,7 @@ Status read_corosync_file(Working& work) {
                              : "Name it as corosync.conf does, or give --corosync FILE.");
     }
     for (const Node& node : work.topology.nodes) {
-        if (node.id == 0) {
+        if (node.id == 0 && !node.remote) {
             work.means_less(
                 node.name,
                 "its number in the cluster is none that a topology can say, and it gets "

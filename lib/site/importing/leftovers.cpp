@@ -66,9 +66,6 @@ std::string reason_for(const Working& work, const Item& item) {
     if (item.kind == "bundle") {
         return "it is a bundle of containers, and a topology has VMs only";
     }
-    if (item.kind == "ocf:pacemaker:remote") {
-        return "it is the connection to a remote node, and a topology has cluster members only";
-    }
     return "a topology has nothing of its kind, only libvirt's VMs, mirrors, targets, addresses "
            "and "
            "outlets";
@@ -177,7 +174,8 @@ void report_details(Working& work, const Item& item) {
         work.means_less(item.id, "it was switched off (target-role=Stopped)",
                         "See that the PDU is there: twinsite's device will use it.");
     }
-    if (!item.kind.starts_with("ocf:twinsite:") && !item.is_fence_device()) {
+    if (!item.kind.starts_with("ocf:twinsite:") && !item.is_fence_device() &&
+        !item.is_connection()) {
         report_meta(work, item); // of twinsite's own, apply keeps what an admin set
         report_operations(work, item);
     }
@@ -198,6 +196,16 @@ void report_preference(Working& work, const Preference& each) {
             "it says which nodes use a PDU; for twinsite's device all do but the "
             "one that is switched off",
             "Nothing to do.");
+    }
+    const Node* connected = work.topology.node(each.resource);
+    if (connected != nullptr && connected->remote) {
+        if (each.site != connected->site || each.score < 0) {
+            work.means_less(each.constraint,
+                            "it says which members manage a remote node; in a topology those of "
+                            "its site do",
+                            "Remove it: apply leaves it alone.");
+        }
+        return;
     }
     if (!is_placed(work, each.resource)) {
         return work.not_placed(each.constraint, std::string(about_others),

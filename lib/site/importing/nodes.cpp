@@ -22,6 +22,11 @@ public:
                 add(element);
             }
         }
+        for (const Item& item : work_.inventory.items()) { // one without attributes has no entry
+            if (item.is_connection() && work_.topology.node(item.id) == nullptr) {
+                add({"node", {{"id", item.id}, {"uname", item.id}, {"type", "remote"}}, {}});
+            }
+        }
         for (const Values& values : work_.node_attributes) {
             for (const auto& [name, value] : values) {
                 work_.known_attributes.insert(name);
@@ -42,12 +47,28 @@ private:
     Working& work_;
     std::vector<std::string> without_site_;
 
+    /// False for a guest node or a bundle, which have no resource of their name.
+    bool take_connection(Node& node) {
+        for (Item& item : work_.inventory.items()) {
+            if (item.is_connection() && item.id == node.name) {
+                const std::string server = item.take("server");
+                item.take("reconnect_interval");
+                node.cluster_addresses = {server.empty() ? node.name : server};
+                item.placed = true;
+                return true;
+            }
+        }
+        return false;
+    }
+
     void add(const Xml& element) {
         Node node;
         node.name = element.get("uname");
-        if (element.get("type") == "remote" || element.get("type") == "ping" || node.name.empty()) {
+        node.remote = element.get("type") == "remote";
+        if ((node.remote && !take_connection(node)) || element.get("type") == "ping" ||
+            node.name.empty()) {
             work_.not_placed(std::string(element.get("id")),
-                             "it is a remote node, and a topology has cluster members only",
+                             "it is no host: a topology has members and remote nodes only",
                              "Leave it as it is; no LUN or VM of the topology may need it.");
             return;
         }
@@ -56,8 +77,8 @@ private:
                              "Remove the one that is gone: crm_node --remove.");
             return;
         }
-        node.id =
-            static_cast<std::uint32_t>(parse_integer(element.get("id"), 1, 0x7fffffff).value_or(0));
+        node.id = static_cast<std::uint32_t>(
+            parse_integer(node.remote ? "" : element.get("id"), 1, 0x7fffffff).value_or(0));
         bool under_a_rule = false;
         Values attributes =
             work_.inventory.references().values(element, "instance_attributes", &under_a_rule);
@@ -83,7 +104,7 @@ private:
         }
         attributes["#uname"] = node.name;
         attributes["#id"] = element.get("id");
-        attributes["#kind"] = "cluster";
+        attributes["#kind"] = node.remote ? "remote" : "cluster";
         attributes["#cluster-name"] = work_.topology.cluster;
         if (!node.site.empty()) {
             attributes[work_.sources.site_attribute] = node.site;

@@ -38,6 +38,8 @@ struct Item {
     [[nodiscard]] bool is_logical_unit() const;
     [[nodiscard]] bool is_address() const;
     [[nodiscard]] bool is_fence_device() const { return kind.starts_with("stonith:"); }
+    /// To the remote node that is called like it.
+    [[nodiscard]] bool is_connection() const { return kind == "ocf:pacemaker:remote"; }
     /// Something that lies between a block device and those who use it.
     [[nodiscard]] bool is_file_system() const;
     [[nodiscard]] bool is_volume_group() const;

@@ -36,6 +36,9 @@ struct Scores {
     /// For every good copy but a drained one: more than all of these together.
     int lun_not_drained = 4000;
     int lun_member_stickiness = 0;
+    /// For the members of a remote node's site, to hold the connection to it.
+    int connection_home = 100;
+    int connection_stickiness = 10;
 };
 
 Scores scores_for(const Policy& policy);

@@ -32,6 +32,16 @@ std::string Node::place_of(const Outlet& outlet) const {
     return "/nodes/" + name + "/power/" + std::to_string(nth);
 }
 
+std::vector<Node> Topology::members() const {
+    std::vector<Node> all;
+    std::ranges::remove_copy_if(nodes, std::back_inserter(all), &Node::remote);
+    return all;
+}
+
+bool Topology::has_remote_nodes() const {
+    return std::ranges::any_of(nodes, &Node::remote);
+}
+
 std::int64_t Volume::drbd_minor() const {
     constexpr std::string_view prefix = "/dev/drbd";
     constexpr std::int64_t highest = 1'048'575; // MINORBITS of linux/kdev_t.h

@@ -45,15 +45,16 @@ void Partitions::find_quorum() {
     std::vector<std::size_t> votes(partitions, 0);
     std::vector<std::uint32_t> lowest(partitions, UINT32_MAX);
     for (const auto& [name, state] : nodes_) {
-        if (state.alive) {
+        if (state.alive && !state.node->remote) {
             const auto part = static_cast<std::size_t>(state.part);
             ++votes[part];
             lowest[part] = std::min(lowest[part], state.node->id);
         }
     }
-    std::size_t total = nodes_.size();
+    const std::vector<Node> members = topology_.members();
+    std::size_t total = members.size();
     // A confirmed site no longer counts.
-    for (const Node& node : topology_.nodes) {
+    for (const Node& node : members) {
         if (failure_.confirmed_dead.contains(node.site)) {
             --total;
         }
@@ -72,7 +73,7 @@ void Partitions::find_quorum() {
             ++votes[winner];
         }
     }
-    const std::size_t all = nodes_.size() + (topology_.witness.empty() ? 0 : 1);
+    const std::size_t all = members.size() + (topology_.witness.empty() ? 0 : 1);
     const bool arbitrated = topology_.policy.isolation == Isolation::arbitrated;
     for (const std::size_t count : votes) {
         // Each part has a vote of the arbiter, which makes it quorate.

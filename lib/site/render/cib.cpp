@@ -51,12 +51,15 @@ void add_cluster_properties(const Topology& topology, Xml& crm_config) {
 
 void add_nodes(const Topology& topology, Xml& nodes) {
     for (const Node& node : topology.nodes) {
-        Xml& entry =
-            nodes.add({"node", {{"id", std::to_string(node.id)}, {"uname", node.name}}, {}});
-        add_pairs(entry, "instance_attributes", fmt::format("nodes-{}", node.id),
+        const std::string id = node.remote ? node.name : std::to_string(node.id);
+        Xml& entry = nodes.add({"node", {{"id", id}, {"uname", node.name}}, {}});
+        if (node.remote) {
+            entry.set("type", "remote");
+        }
+        add_pairs(entry, "instance_attributes", fmt::format("nodes-{}", id),
                   {{std::string(site_attribute), node.site}});
         if (node.compute && node.memory_mib > 0) {
-            add_pairs(entry, "utilization", fmt::format("nodes-{}-utilization", node.id),
+            add_pairs(entry, "utilization", fmt::format("nodes-{}-utilization", id),
                       {{"hv_memory", std::to_string(node.usable_mib())}});
         }
     }
@@ -99,6 +102,7 @@ Xml add_all(const Topology& topology, Section& resources, Section& constraints) 
     Xml levels{"fencing-topology", {}, {}};
     const Scores scores = scores_for(topology.policy);
     cib::add_fencing(topology, resources, constraints, levels);
+    cib::add_remote_nodes(topology, scores, resources, constraints);
     for (const Lun& lun : topology.luns) {
         cib::add_lun(topology, lun, scores, resources, constraints);
     }

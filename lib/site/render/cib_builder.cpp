@@ -1,5 +1,7 @@
 #include "lib/site/render/cib_builder.hpp"
 
+#include <twinsite/site/ids.hpp>
+
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -38,6 +40,9 @@ void add_operations(Xml& primitive, const std::vector<Operation>& operations) {
         if (!operation.role.empty()) {
             op.set("role", operation.role);
         }
+        if (!operation.on_fail.empty()) {
+            op.set("on-fail", operation.on_fail);
+        }
         if (!operation.check_level.empty()) {
             add_pairs(op, "instance_attributes",
                       fmt::format("{}-instance_attributes", op.get("id")),
@@ -65,6 +70,23 @@ Xml location(std::string_view id, std::string_view resource, std::string_view no
              {"node", std::string(node)},
              {"score", std::string(score)}},
             {}};
+}
+
+Xml at_home(const Preference& home) {
+    const std::string id = fmt::format("{}home-{}", constraint_prefix, home.resource);
+    Xml constraint{"rsc_location", {{"id", id}, {"rsc", home.resource}}, {}};
+    Xml& rule = constraint.add({"rule", {{"id", fmt::format("{}-rule", id)}}, {}});
+    if (!home.role.empty()) {
+        rule.set("role", home.role);
+    }
+    rule.set("score", std::to_string(home.score));
+    rule.add({"expression",
+              {{"id", fmt::format("{}-rule-expr", id)},
+               {"attribute", std::string(site_attribute)},
+               {"operation", "eq"},
+               {"value", home.site}},
+              {}});
+    return constraint;
 }
 
 } // namespace twinsite::site::cib

@@ -25,6 +25,7 @@ struct Operation {
     /// of the resource's, and that an admin may change.
     std::string id = {};
     std::string check_level = {}; ///< OCF_CHECK_LEVEL
+    std::string on_fail = {};     ///< "" for Pacemaker's default
 };
 void add_operations(Xml& primitive, const std::vector<Operation>& operations);
 
@@ -43,6 +44,7 @@ struct Preference {
     int score = 0;
 };
 
+Xml at_home(const Preference& home);
 /// HOME, but only in the hours of WINDOW ("22:00-05:00").
 Xml home_in_window(const Preference& home, std::string_view window);
 

@@ -171,23 +171,6 @@ Xml tiebreaker_unpromoted(const Lun& lun) {
     return constraint;
 }
 
-Xml promoted_at_home(const Lun& lun, const Scores& scores) {
-    const std::string id = fmt::format("{}home-{}", constraint_prefix, mirror_clone_id(lun.name));
-    Xml constraint{"rsc_location", {{"id", id}, {"rsc", mirror_clone_id(lun.name)}}, {}};
-    Xml& rule = constraint.add({"rule",
-                                {{"id", fmt::format("{}-rule", id)},
-                                 {"role", "Promoted"},
-                                 {"score", std::to_string(scores.lun_home)}},
-                                {}});
-    rule.add({"expression",
-              {{"id", fmt::format("{}-rule-expr", id)},
-               {"attribute", std::string(site_attribute)},
-               {"operation", "eq"},
-               {"value", lun.home}},
-              {}});
-    return constraint;
-}
-
 } // namespace
 
 void add_lun(const Topology& topology, const Lun& lun, const Scores& scores, Section& resources,
@@ -201,7 +184,7 @@ void add_lun(const Topology& topology, const Lun& lun, const Scores& scores, Sec
         return; // promoted on both nodes: nothing to place, nothing to serve
     }
     resources.add(lun_group(lun, scores));
-    constraints.add(promoted_at_home(lun, scores));
+    constraints.add(at_home({mirror_clone_id(lun.name), "Promoted", lun.home, scores.lun_home}));
     if (topology.policy.failback == Failback::window) {
         // Weighs more than the stickiness that keeps a LUN where it is.
         constraints.add(

@@ -25,6 +25,9 @@ void add_cluster_properties(const Topology& topology, Xml& crm_config);
 void add_nodes(const Topology& topology, Xml& nodes);
 /// Devices, their bans from the node they kill, and levels for nodes with several devices.
 void add_fencing(const Topology& topology, Section& resources, Section& constraints, Xml& levels);
+/// The connection to each, preferably from its own site.
+void add_remote_nodes(const Topology& topology, const Scores& scores, Section& resources,
+                      Section& constraints);
 void add_lun(const Topology& topology, const Lun& lun, const Scores& scores, Section& resources,
              Section& constraints);
 void add_vms(const Topology& topology, const Scores& scores, Section& resources,

@@ -52,22 +52,6 @@ Xml vm_resource(const Topology& topology, const Vm& vm, const Scores& scores) {
     return xml;
 }
 
-Xml home_rule(const Vm& vm, const Scores& scores) {
-    const std::string id = fmt::format("{}home-{}", constraint_prefix, vm_id(vm.name));
-    Xml constraint{"rsc_location", {{"id", id}, {"rsc", vm_id(vm.name)}}, {}};
-    Xml& rule = constraint.add(
-        {"rule",
-         {{"id", fmt::format("{}-rule", id)}, {"score", std::to_string(scores.vm_home)}},
-         {}});
-    rule.add({"expression",
-              {{"id", fmt::format("{}-rule-expr", id)},
-               {"attribute", std::string(site_attribute)},
-               {"operation", "eq"},
-               {"value", vm.home}},
-              {}});
-    return constraint;
-}
-
 /// The host it is spread to, and where it goes while that one is gone.
 void add_hosts(const Vm& vm, const std::string& host, const Refuge& refuge, const Scores& scores,
                Section& constraints) {
@@ -198,7 +182,7 @@ void add_vms(const Topology& topology, const Scores& scores, Section& resources,
     for (std::size_t i = 0; i < topology.vms.size(); ++i) {
         const Vm& vm = topology.vms[i];
         resources.add(vm_resource(topology, vm, scores));
-        constraints.add(home_rule(vm, scores));
+        constraints.add(at_home({vm_id(vm.name), "", vm.home, scores.vm_home}));
         if (topology.policy.failback == Failback::window && !topology.policy.vm_follows_lun) {
             // Its LUN does not draw it home, and its stickiness is more than home is worth.
             constraints.add(home_in_window({vm_id(vm.name), "", vm.home, scores.home_in_window},

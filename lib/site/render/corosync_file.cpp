@@ -32,11 +32,10 @@ std::string totem_section(const Topology& topology) {
 /// site has, so that no site is quorate without a vote. expected_votes is needed: before the device
 /// has come, Corosync would not count it.
 std::string arbiter_device(const Topology& topology) {
+    const std::vector<Node> members = topology.members();
     std::int64_t most = 0;
     for (const std::string& site : topology.sites) {
-        most = std::max<std::int64_t>(
-            most, std::count_if(topology.nodes.begin(), topology.nodes.end(),
-                                [&](const Node& node) { return node.site == site; }));
+        most = std::max<std::int64_t>(most, std::ranges::count(members, site, &Node::site));
     }
     const std::int64_t expected = 2 * most + 1;
     return fmt::format("    expected_votes: {}\n"
@@ -46,8 +45,8 @@ std::string arbiter_device(const Topology& topology) {
                        "        timeout: {}\n"
                        "        sync_timeout: {}\n"
                        "    }}\n",
-                       expected, expected - std::ssize(topology.nodes),
-                       Times::arbiter_device_timeout_ms, arbiter_sync_timeout_ms);
+                       expected, expected - std::ssize(members), Times::arbiter_device_timeout_ms,
+                       arbiter_sync_timeout_ms);
 }
 
 std::string quorum_section(const Topology& topology) {
@@ -82,7 +81,7 @@ std::string render_corosync(const Topology& topology) {
     std::string out = fmt::format(
         "# Cluster {}. Written by twinsite render; change the topology instead.\n{}nodelist {{\n",
         topology.cluster, totem_section(topology));
-    for (const Node& node : topology.nodes) {
+    for (const Node& node : topology.members()) {
         out +=
             fmt::format("    node {{\n        name: {}\n        nodeid: {}\n", node.name, node.id);
         for (std::size_t link = 0; link < node.cluster_addresses.size(); ++link) {

@@ -133,7 +133,8 @@ std::string render_crmsh(const Xml& cib) {
     const Xml& configuration = *cib.child("configuration");
     std::string text; // no comment: crmsh would put it into the CIB
     for (const Xml& node : configuration.child("nodes")->children) {
-        text += fmt::format("node {}: {}{}{}\n", node.get("id"), node.get("uname"),
+        text += fmt::format("node {}: {}{}{}{}\n", node.get("id"), node.get("uname"),
+                            node.get("type") == "remote" ? ":remote" : "",
                             section(node, "instance_attributes", "attributes"),
                             section(node, "utilization", "utilization"));
     }

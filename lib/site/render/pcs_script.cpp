@@ -165,6 +165,10 @@ std::string render_pcs(const Xml& cib, PcsSyntax syntax) {
         text += " --force\n";
     }
     for (const Xml& node : configuration.child("nodes")->children) {
+        if (node.get("type") == "remote") { // pcs sets no attributes before it has connected
+            text += fmt::format("x nodes {}\n", shell_word(to_line(node)));
+            continue;
+        }
         text += fmt::format("p node attribute {}{}\n", node.get("uname"),
                             pairs(node, "instance_attributes"));
         text += utilization(node, "node", node.get("uname"));

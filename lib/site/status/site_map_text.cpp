@@ -134,7 +134,7 @@ std::string to_text(const SiteMap& map, bool colour) {
         std::vector<Row> rows;
         for (const NodeEntry& entry : map.nodes) {
             if (entry.node->site == site) {
-                rows.push_back({{"node"},
+                rows.push_back({{entry.node->remote ? "remote" : "node"},
                                 {entry.node->name},
                                 {entry.state, tone_of(entry.state)},
                                 {memory(map, entry)}});

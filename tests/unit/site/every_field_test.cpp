@@ -315,6 +315,11 @@ TEST_F(EveryField, that_is_taken_out_of_the_file_is_taken_out_of_the_cluster) {
          schema.at(Json::json_pointer("/properties/luns/additionalProperties/properties/volumes"
                                       "/additionalProperties")));
 
+    // The example's first node holds mirrors, which a remote one cannot.
+    const Topology with_remote_nodes = testing::lab_topology("remote.json");
+    expect_written(with_remote_nodes);
+    expect_imported(with_remote_nodes);
+
     Becomes table;
     Topology topology;
     describe(table, topology);

@@ -61,7 +61,9 @@ Topology random_topology(unsigned seed, std::size_t one_converged_in = 5) {
             node.cluster_addresses = {fmt::format("192.0.2.{}", id)};
             node.power = {{"pdu-" + site, std::to_string(i)}};
             node.watchdog = "/dev/watchdog";
-            node.id = id++;
+            node.remote = i > 0 && seed % 3 == 0;
+            node.id = node.remote ? 0 : id;
+            ++id;
             topology.nodes.push_back(node);
         }
     }
@@ -138,9 +140,8 @@ TEST_P(EveryTopology, a_false_confirmation_during_a_cut_is_seen_as_a_conflict) {
                            [site](const Lun& lun) { return lun.home == site && !lun.converged(); });
     };
     const auto holds_half = [&](std::string_view site) {
-        return 2 * std::count_if(topology.nodes.begin(), topology.nodes.end(),
-                                 [site](const Node& node) { return node.site == site; }) >=
-               std::ssize(topology.nodes);
+        const auto members = topology.members();
+        return 2 * std::ranges::count(members, site, &Node::site) >= std::ssize(members);
     };
     const bool converged = std::any_of(topology.luns.begin(), topology.luns.end(),
                                        [](const Lun& lun) { return lun.converged(); });
@@ -214,7 +215,7 @@ TEST_P(EveryTopology, applying_twice_changes_nothing) {
     Xml& configuration = fresh.add({"configuration", {}, {}});
     configuration.add({"crm_config", {}, {}});
     Xml& nodes = configuration.add({"nodes", {}, {}});
-    for (const Node& node : topology.nodes) {
+    for (const Node& node : topology.members()) {
         nodes.add({"node", {{"id", std::to_string(node.id)}, {"uname", node.name}}, {}});
     }
     configuration.add({"resources", {}, {}});

@@ -31,6 +31,18 @@ std::string shutdown(std::string_view since) {
                        since);
 }
 
+TEST(RemoteNodes, may_take_a_guest_while_they_are_connected) {
+    const std::string one = "<node_state uname='r1' remote_node='true' in_ccm='true'/>";
+    EXPECT_THAT(remote_nodes_in(one), ::testing::ElementsAre("r1"));
+    EXPECT_THAT(remote_nodes_in("<xpath-query>" + one +
+                                "<node_state uname='r2' remote_node='true' in_ccm='false'/>"
+                                "<node_state uname='r3' remote_node='true' in_ccm='1798222000'/>"
+                                "<node_state uname='a/b' remote_node='true' in_ccm='true'/>"
+                                "</xpath-query>"),
+                ::testing::ElementsAre("r1", "r3"));
+    EXPECT_THAT(remote_nodes_in(""), ::testing::IsEmpty());
+}
+
 TEST(Standing, is_down_only_on_pacemakers_word) {
     const std::vector<std::pair<std::string, Standing>> table{
         {state_of(online), Standing::online},

@@ -1,0 +1,111 @@
+// Remote nodes are hosts like others, and have no vote.
+#include "tests/support/topologies.hpp"
+
+#include <twinsite/config/topology_file.hpp>
+#include <twinsite/site/addition.hpp>
+#include <twinsite/site/change.hpp>
+#include <twinsite/site/check.hpp>
+#include <twinsite/site/go_live.hpp>
+#include <twinsite/site/render.hpp>
+#include <twinsite/site/what_if.hpp>
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <functional>
+
+namespace twinsite::site {
+namespace {
+
+using ::testing::ElementsAre;
+using ::testing::HasSubstr;
+using ::testing::Not;
+
+class RemoteNode : public ::testing::Test {
+protected:
+    /// What reading and checking the file says against it.
+    [[nodiscard]] std::string errors() const {
+        const auto loaded = config::parse_topology(config::to_text(topology)).value();
+        std::string text;
+        for (const Finding& finding : loaded.topology ? check(*loaded.topology) : loaded.findings) {
+            text += finding.severity == Severity::error ? finding.problem + "\n" : "";
+        }
+        return text;
+    }
+    Node& remote() { return topology.nodes.at(4); }
+
+    Topology topology = testing::lab_topology("remote.json");
+};
+
+TEST_F(RemoteNode, is_not_in_corosyncs_file_and_does_not_make_sites_unequal) {
+    EXPECT_THAT(render_corosync(topology), Not(HasSubstr("rz1-c")));
+    topology.nodes.push_back(
+        new_nodes(topology, {"rz1-d", "like=rz1-a", "remote=true", "addr=10.77.1.14",
+                             "addr=10.77.2.14", "outlet=pdu-rz1:5", "outlet=pdu-rz1:6"})
+            .value()
+            .front());
+    EXPECT_EQ(errors(), "");
+}
+
+TEST_F(RemoteNode, is_refused_where_it_could_not_be_safe) {
+    const std::vector<std::pair<std::function<void()>, std::string>> table{
+        {[&] { remote().storage = true; }, "could not count the votes"},
+        {[&] { topology.luns[0].mirror.tiebreaker = "rz1-c"; }, "could not count the votes"},
+        {[&] { remote().id = 9; }, "Corosync does not know it"},
+        {[&] { remote().name = "1c"; }, "cannot begin with a digit"},
+        {[&] { topology.nodes[0].site = topology.nodes[1].site = "rz2"; }, "no member of its site"},
+        {[&] { topology.policy.isolation = Isolation::arbitrated; }, "has no arbiter"},
+        {[&] { remote().power.clear(); }, "cannot be fenced"},
+        {[&] { topology.vms[0].host = remote().name = "vm_rot"; }, "is used by"}};
+    const Topology good = topology;
+    for (const auto& [spoil, words] : table) {
+        topology = good;
+        spoil();
+        EXPECT_THAT(errors(), HasSubstr(words));
+    }
+}
+
+TEST_F(RemoteNode, costs_no_vote_and_gives_none) {
+    const Outcome outcome = what_if(topology, {.nodes = {"rz1-c", "rz2-c", "rz2-a"}});
+    EXPECT_FALSE(outcome.needs_go_live);
+    EXPECT_EQ(outcome.vms[0].fate, VmFate::restarts);
+    EXPECT_EQ(outcome.vms[0].to, "rz1-b");
+    EXPECT_FALSE(has_quorum(topology, {.nodes = {"rz1-b", "rz2-b"}}, "rz1-c"));
+}
+
+TEST_F(RemoteNode, is_confirmed_dead_with_its_site_and_is_not_counted) {
+    ClusterState state;
+    for (const Node& node : topology.nodes) {
+        state.nodes.push_back({.name = node.name,
+                               .online = node.site == "rz1",
+                               .unclean = node.site != "rz1",
+                               .attributes = {}});
+    }
+    GoLiveWish wish;
+    wish.site = "rz1";
+    const auto plan = plan_go_live(topology, Xml{}, state, {}, wish);
+    ASSERT_TRUE(plan) << plan.error().message;
+    EXPECT_THAT(plan->dead, ElementsAre("rz2-a", "rz2-b", "rz2-c"));
+    EXPECT_EQ(plan->expected_votes, 2U);
+}
+
+TEST_F(RemoteNode, keeps_the_connection_that_pcs_has_made) {
+    Xml live = render_cib(topology);
+    live.ensure("configuration").ensure("tags").children.clear();
+    Xml& resources = live.ensure("configuration").ensure("resources");
+    std::erase_if(resources.children, [](const Xml& each) { return each.get("id") != "rz1-c"; });
+    EXPECT_TRUE(merge_cib(live, render_cib(topology)));
+    resources.children.front().set("type", "Dummy");
+    EXPECT_FALSE(merge_cib(live, render_cib(topology)));
+}
+
+TEST_F(RemoteNode, is_not_made_of_a_member_by_an_apply) {
+    const Xml live = render_cib(topology);
+    topology.nodes[1].remote = true;
+    const auto merged = merge_cib(live, render_cib(topology));
+    ASSERT_FALSE(merged);
+    EXPECT_THAT(merged.error().message, HasSubstr("twinsite node remove rz1-b"));
+}
+
+} // namespace
+} // namespace twinsite::site
