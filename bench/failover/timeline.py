@@ -7,12 +7,20 @@ import time
 import zoneinfo
 
 from twinsite_lab import files, remote
-from twinsite_lab.layout import STATE
+from twinsite_lab.layout import STATE, LabError
 
 # Each moment of a pause counts once, for the first of these that was under way.
 PHASES = ("notice", "fence", "first write", "promote", "stop", "export", "VM", "Pacemaker")
 ENGINES = ("notice", "fence", "promote", "first write")
 ACTION = re.compile(r"(\S+) (start|stop|promote|demote|migrate_to|migrate_from) \(call .*execution time ([\d.]+)(m?s)")
+
+
+def until(seconds, what, holds):
+    deadline = time.monotonic() + seconds
+    while not holds():
+        if time.monotonic() > deadline:
+            raise LabError(f"after {seconds} s still not: {what}")
+        time.sleep(0.25)
 
 
 class Guests:

@@ -1,0 +1,78 @@
+"""Sixteen real nodes in the lab, under the policy majority: at rest, a host lost, a site lost."""
+import json
+import os
+import re
+import subprocess
+import sys
+import tempfile
+import time
+from pathlib import Path
+
+TOP = Path(__file__).resolve().parents[2]
+sys.path[:0] = [str(TOP / "lab"), str(TOP / "bench/failover")]
+import timeline  # noqa: E402
+from twinsite_lab import cli, power, remote  # noqa: E402
+from twinsite_lab.layout import STATE, current  # noqa: E402
+
+HOSTS_OF_A_SITE, GUESTS_OF_A_SITE, REST_S = 8, 4, 60
+
+
+def topology(token_ms):
+    whole = json.loads((TOP / "lab/config/topology.json").read_text())
+    whole["corosync"] = {"token_ms": token_ms} if token_ms else {}
+    models, whole["vms"] = whole["vms"], {}
+    for number, (site, model) in enumerate((("rz1", "rot"), ("rz2", "blau"))):
+        whole["nodes"][site + "-a"]["roles"] = ["storage"]
+        for host in range(2, HOSTS_OF_A_SITE):
+            last = 50 + 10 * number + host
+            whole["nodes"][f"{site}-{chr(ord('a') + host)}"] = {
+                **whole["nodes"][site + "-b"], "power": [{"pdu": "pdu-" + site, "outlet": str(host + 2)}],
+                "addresses": {"cluster": [f"10.77.1.{last}", f"10.77.2.{last}"], "storage": f"10.77.2.{last}"}}  # fmt: skip
+        for name in (f"{model}{guest}" for guest in range(GUESTS_OF_A_SITE)):
+            whole["vms"][name] = {**models[model], "config": f"/etc/twinsite/vm/{name}.xml"}
+    return whole
+
+
+def corosync_said(pattern):
+    logs = STATE.glob("node/*/var/log/corosync/corosync.log")
+    return sum(len(re.findall(pattern, log.read_text(errors="replace"))) for log in logs)
+
+
+def lose(layout, guests, what, nodes):
+    theirs = [guest for guest, host in guests.hosts.items() if host in nodes]
+    offsets = {node.name: timeline.log_of(node).stat().st_size for node in layout.nodes.values()}
+    since = time.time()
+    cli.in_parallel(lambda name: power.switch(layout.node(name), "off"), nodes)
+    timeline.until(600, "its guests write again", lambda: all(guests.hosts[each] not in nodes and guests.counts(each) for each in theirs))
+    back = time.time() - since
+    lines = list(timeline.lines_since(layout, offsets))
+    noticed = min(at for at, line in lines if "state is now lost" in line) - since
+    fenced = {found[1]: at - since for at, line in lines if (found := re.search(r"Peer (\S+) was terminated", line))}
+    print(f"{what}: noticed after {noticed:.1f} s, {len(fenced)} fenced after {max(fenced.values()):.1f} s, {len(theirs)} guests wrote "
+          f"again after {back:.1f} s; hosts fenced wrongly: {len(set(fenced) - set(nodes))}, I/O errors: {guests.errors}", flush=True)  # fmt: skip
+
+
+def measure(build, token_ms):
+    with tempfile.NamedTemporaryFile("w", suffix=".json") as file:
+        json.dump(topology(token_ms), file)
+        file.flush()
+        subprocess.run([TOP / "lab/lab", "up", "--build", build, "--topology", file.name, "--majority", "--owner", str(os.getpid())],
+                       check=True, stdout=subprocess.DEVNULL)  # fmt: skip
+    try:
+        layout, guests = current(), timeline.Guests()
+        observer = layout.node("rz1-a")
+        timeline.until(300, "all guests count", lambda: all(map(guests.counts, layout.vms)))
+        in_force = remote.call(observer, "corosync-cmapctl runtime.config.totem.").stdout
+        token, consensus = (re.search(rf"totem\.{name} .* = (\d+)", in_force)[1] for name in ("token", "consensus"))
+        print(f"{len(layout.nodes)} nodes on {os.cpu_count()} cores; token {token} ms, consensus {consensus} ms")
+        signs = ("Token has not been received", "A new membership")
+        before = list(map(corosync_said, signs))
+        time.sleep(REST_S)
+        late, formed = (corosync_said(sign) - count for sign, count in zip(signs, before))
+        print(f"{REST_S} s at rest: {late} late tokens, {formed} new memberships", flush=True)
+        host = guests.hosts["blau0"]
+        lose(layout, guests, "a host is lost", [host])
+        cli.wait_until_settled(observer, 300)
+        lose(layout, guests, "the rest of its site", [name for name in layout.nodes if name.startswith("rz2") and name != host])
+    finally:
+        cli.down(quiet=True)
