@@ -30,6 +30,18 @@ Status report(const Failure& failure, cluster::Executor& executor, process::Comm
     if (!TRY(executor.is_managed(resource, node->second))) {
         return fail(ErrorKind::conflict, "it is unmanaged or in maintenance");
     }
+    // Its reason is always "Simulated failure".
+    const auto by_tool = [&]() -> Status {
+        TRY(runner.run_ok(
+            {{"crm_resource", "--fail", "--resource=" + resource, "--node=" + node->second},
+             {},
+             {}},
+            Deadline::after(clock, tool_timeout)));
+        return {};
+    };
+    if (!may_use_executor(failure.monitor)) {
+        return by_tool();
+    }
     // Last, so that the controller has no time to begin a stop in between.
     if (!TRY(executor.is_monitored(resource))) {
         return fail(ErrorKind::conflict, "Pacemaker does not monitor it now");
@@ -44,11 +56,7 @@ Status report(const Failure& failure, cluster::Executor& executor, process::Comm
     if (begun || begun.error().kind == ErrorKind::timeout) {
         return begun.map([](int) {});
     }
-    // Its reason is always "Simulated failure".
-    TRY(runner.run_ok(
-        {{"crm_resource", "--fail", "--resource=" + resource, "--node=" + node->second}, {}, {}},
-        Deadline::after(clock, tool_timeout)));
-    return {};
+    return by_tool();
 }
 
 } // namespace twinsite::daemon

@@ -55,6 +55,11 @@ std::vector<Topic> topics_of(const Message& monitor) {
     return topics;
 }
 
+bool may_use_executor(const Message& monitor) {
+    // A member's id is its number, a remote node's its name.
+    return parse_integer(parameter(monitor, "CRM_meta_on_node_uuid"), 0, UINT32_MAX).has_value();
+}
+
 bool Watchlist::take(const Message& message, TimePoint now) {
     const std::string& resource = message.resource;
     if (message.kind == Message::Kind::begin) {
@@ -163,6 +168,9 @@ void Watchlist::doubt(const std::string& resource, TimePoint now) {
     }
     Entry& entry = found->second;
     void_proof(resource);
+    if (!may_use_executor(entry.monitor)) {
+        return; // its next monitor looks
+    }
     if (now - entry.checked >= calm_after) {
         entry.pause = shortest_pause;
     }

@@ -18,6 +18,10 @@ using Topic = std::string;
 
 std::vector<Topic> topics_of(const Message& monitor);
 
+/// Only on a member. A remote node's executor tells the cluster of each new client, which takes
+/// that for a hostile takeover and fences the node (remote_lrm_op_callback(), 2.1.5 to 3.0.2).
+[[nodiscard]] bool may_use_executor(const Message& monitor);
+
 /// On positive evidence, and to be told to Pacemaker.
 struct Failure {
     Message monitor; ///< the last that succeeded

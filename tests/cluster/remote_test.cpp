@@ -49,10 +49,13 @@ EventResult guest_is_killed(Stage& stage) {
     script.await(seconds(60), "it is watched", [&] {
         return stage.lab().on(remote, "twinsited status | grep ^vm_rot") ? "" : "not yet";
     });
+    const auto before = boots(stage);
     script.run(remote, "pkill -9 -f 'guest=[r]ot'");
     script.await(seconds(60), "it has started again",
                  [&] { return script.so_far(guest).restarts > 0 ? "" : "not yet"; });
     script.tell(script.run(remote, "crm_mon -1 | grep 'vm_rot asyncmon' && crm_resource -C"));
+    await_whole(script);
+    must_not_be_fenced(script, before);
     script.must_not_restart({guest});
     return script.done();
 }
@@ -153,7 +156,6 @@ EventResult a_site_is_confirmed_dead(Stage& stage) {
     power_all(script, {"rz2"}, "on");
     await_whole(script);
     script.must_not_restart(lost);
-    script.accept_loss_of(lost);
     return script.done();
 }
 

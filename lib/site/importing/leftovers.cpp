@@ -66,6 +66,9 @@ std::string reason_for(const Working& work, const Item& item) {
     if (item.kind == "bundle") {
         return "it is a bundle of containers, and a topology has VMs only";
     }
+    if (item.is_connection()) {
+        return "it is the connection to a remote node that is no host of the topology";
+    }
     return "a topology has nothing of its kind, only libvirt's VMs, mirrors, targets, addresses "
            "and "
            "outlets";

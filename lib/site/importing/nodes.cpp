@@ -47,6 +47,14 @@ private:
     Working& work_;
     std::vector<std::string> without_site_;
 
+    /// Remote nodes are also used for other things than VMs.
+    [[nodiscard]] bool has_site(const Xml& node) const {
+        return work_.sources.sites.contains(std::string(node.get("uname"))) ||
+               work_.inventory.references()
+                   .values(node, "instance_attributes")
+                   .contains(work_.sources.site_attribute);
+    }
+
     /// False for a guest node or a bundle, which have no resource of their name.
     bool take_connection(Node& node) {
         for (Item& item : work_.inventory.items()) {
@@ -65,11 +73,12 @@ private:
         Node node;
         node.name = element.get("uname");
         node.remote = element.get("type") == "remote";
-        if ((node.remote && !take_connection(node)) || element.get("type") == "ping" ||
-            node.name.empty()) {
+        if ((node.remote && !(has_site(element) && take_connection(node))) ||
+            element.get("type") == "ping" || node.name.empty()) {
             work_.not_placed(std::string(element.get("id")),
-                             "it is no host: a topology has members and remote nodes only",
-                             "Leave it as it is; no LUN or VM of the topology may need it.");
+                             "it is a remote node, and no host in one of the sites",
+                             "If it shall run VMs, say where it stands, as for the other nodes. "
+                             "Else leave it as it is.");
             return;
         }
         if (work_.topology.node(node.name) != nullptr) {

@@ -29,7 +29,8 @@ protected:
                 .exit_code = code,
                 .parameters = {{"CRM_meta_interval", "10000"},
                                {"CRM_meta_timeout", "30000"},
-                               {"CRM_meta_on_node", "rz1-a"}},
+                               {"CRM_meta_on_node", "rz1-a"},
+                               {"CRM_meta_on_node_uuid", "1"}},
                 .guest = Guest{
                     .uri = "qemu:///system", .uuid = resource, .process = 7, .proof = Proof()}};
     }
@@ -257,6 +258,23 @@ TEST_F(Watching, pacemaker_is_told_in_one_way_at_most_and_only_of_what_it_looks_
         static_cast<void>(report({monitor(), 7, "", now}, executor, host, clock));
         EXPECT_EQ(std::pair(executor.begun, tools), std::pair(row.by_executor, row.by_tool));
     }
+}
+
+TEST_F(Watching, a_remote_nodes_executor_is_never_spoken_to) {
+    Message remote = monitor();
+    remote.parameters["CRM_meta_on_node_uuid"] = "rz1-a";
+    list.take(remote, now);
+    list.doubt("vm_a", now);
+    EXPECT_FALSE(list.is_busy());
+    EXPECT_EQ(list.answer_to(remote, now), nullptr) << "the monitor looks by itself";
+
+    testing::FakeClock clock;
+    testing::FakeHost host(clock);
+    host.programs = [](const std::vector<std::string>&) { return process::Output(); };
+    ScriptedExecutor executor;
+    executor.monitored = fail(ErrorKind::internal, "it was asked");
+    EXPECT_TRUE(report({remote, 7, "", now}, executor, host, clock));
+    EXPECT_EQ(executor.begun, 0);
 }
 
 } // namespace

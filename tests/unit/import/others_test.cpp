@@ -38,6 +38,13 @@ TEST(ImportedCib, may_call_a_remote_node_as_its_connection) {
     EXPECT_THAT(findings_about(*imported, "far1"), HasSubstr("it is a remote node"));
     EXPECT_THAT(findings_about(*imported, "far1"), HasSubstr("the connection to a remote node"));
     EXPECT_NE(vm_named(*imported, "v1"), nullptr);
+
+    ImportSources with_site;
+    with_site.sites["far1"] = imported->topology.nodes.front().site;
+    const Topology hosts = import_cib(cib, with_site).value().topology;
+    ASSERT_NE(hosts.node("far1"), nullptr);
+    EXPECT_TRUE(hosts.node("far1")->remote);
+    EXPECT_EQ(hosts.node("far1")->cluster_addresses, std::vector<std::string>{"10.0.0.50"});
 }
 
 TEST(ImportedCib, lists_bundles_and_what_is_bound_to_them) {

@@ -316,7 +316,8 @@ TEST_F(EveryField, that_is_taken_out_of_the_file_is_taken_out_of_the_cluster) {
                                       "/additionalProperties")));
 
     // The example's first node holds mirrors, which a remote one cannot.
-    const Topology with_remote_nodes = testing::lab_topology("remote.json");
+    const Topology with_remote_nodes =
+        read(Json::parse(config::to_text(testing::lab_topology("remote.json")))).value();
     expect_written(with_remote_nodes);
     expect_imported(with_remote_nodes);
 
