@@ -151,7 +151,7 @@ std::vector<site::Finding> check_corosync_here(const site::Topology& topology,
 
 std::vector<site::Finding> check_sbd_here(const site::Topology& topology, const std::string& node,
                                           const std::filesystem::path& root) {
-    if (topology.node(node) == nullptr) {
+    if (!is_member(topology, node)) {
         return {};
     }
     std::optional<std::int64_t> seconds;

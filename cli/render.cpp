@@ -54,6 +54,10 @@ Exit render_sbd(const Options& options, const RenderOptions& render,
         }
         return report(options, {ErrorKind::not_found, no_such("node", name, known)}, Exit::usage);
     }
+    if (node->remote) {
+        return report(options, {ErrorKind::conflict, name + " is a remote node, and needs no sbd"},
+                      Exit::usage);
+    }
     put(site::render_sbd(*node));
     return Exit::fine;
 }

@@ -13,6 +13,9 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+#include <iterator>
+
 namespace twinsite::cli {
 
 namespace {
@@ -45,7 +48,8 @@ cluster::Event event_of(const site::Topology& topology, const site::Failure& fai
 std::vector<std::string> dead_nodes(const site::Topology& topology, const cluster::Event& event) {
     std::vector<std::string> dead = event.failed_nodes;
     if (topology.policy.isolation == site::Isolation::majority) {
-        dead.insert(dead.end(), event.lost_nodes.begin(), event.lost_nodes.end());
+        std::ranges::copy_if(event.lost_nodes, std::back_inserter(dead),
+                             [&](const auto& node) { return !topology.node(node)->remote; });
     }
     return dead;
 }

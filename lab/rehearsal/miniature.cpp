@@ -92,7 +92,7 @@ void scale_witness(Miniature& small, Isolation policy) {
         small.stand_ins.insert("Watchdogs are the kernel's softdog.");
     }
     for (site::Node& node : topology.nodes) {
-        node.watchdog = policy == Isolation::keep_home ? "" : "/dev/watchdog1";
+        node.watchdog = policy == Isolation::keep_home || node.remote ? "" : "/dev/watchdog1";
     }
 }
 

@@ -147,7 +147,8 @@ def lay_out_topology(arguments):
         members = [f"http://{witness.ADDRESS}:{witness.ETCD_PORT + each}" for each in range(arguments.etcd_members)]
         topology["witness"] = {"address": witness.ADDRESS} if arguments.majority else {"etcd": members}
         for node in topology["nodes"].values():
-            node["watchdog"] = "/dev/watchdog1"
+            if not node.get("remote"):
+                node["watchdog"] = "/dev/watchdog1"
     if arguments.two_feeds:
         pdu.add_second_feeds(topology)
     if arguments.bmc:

@@ -83,6 +83,10 @@ void check_remote_node(const site::Topology& topology, const site::Node& node, P
             "a mirror there could not count the votes that it has lost",
             "Leave it the role \"compute\" alone, and no part in a mirror; or make it a member.");
     }
+    if (!node.watchdog.empty()) {
+        refuse("watchdog", "sbd may never fire there, and its VMs would then run twice",
+               "Take \"watchdog\" out: it is dead when its outlets or its BMC say so.");
+    }
     if (node.id != 0) {
         refuse("id", "Corosync does not know it", "Take \"id\" out.");
     }

@@ -67,7 +67,7 @@ Result<std::vector<NodeFile>> files_for(const site::Topology& topology, const si
                  .content = site::render_drbd_resource(topology, lun, sources.drbd_handler)});
         }
     }
-    if (topology.policy.isolation != site::Isolation::keep_home) {
+    if (topology.policy.isolation != site::Isolation::keep_home && !node.remote) {
         files.push_back({.path = "/etc/default/sbd", .content = site::render_sbd(node)});
     }
     if (topology.wire.encryption && !node.remote) {

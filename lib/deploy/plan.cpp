@@ -343,11 +343,7 @@ std::vector<Step> service_steps(const Topology& topology, const Reports& reports
         if (needs_drbd(topology, *node)) {
             steps.push_back(systemctl(name, "leave the mirrors to Pacemaker", {"disable", "drbd"}));
         }
-        if (watchdogs && node->remote) {
-            // Debian has started it without, and sbd comes only with it.
-            steps.push_back(systemctl(name, "let sbd watch the node", {"enable", "sbd_remote"}));
-            steps.push_back(systemctl(name, "end Pacemaker Remote", {"stop", "pacemaker_remote"}));
-        } else if (watchdogs) {
+        if (watchdogs && !node->remote) {
             // It cannot be started by hand: Corosync brings it.
             steps.push_back(systemctl(name, "let sbd watch the node", {"enable", "sbd"}));
         }

@@ -175,16 +175,23 @@ EventResult removed_and_added(Stage& stage) {
     return script.done();
 }
 
+/// Its members end themselves, and it does not.
 EventResult one_site_takes_over(Stage& stage) {
     Script script(stage);
     await_whole(script);
-    const auto before = boots(stage);
     script.must(stage.lab().cut(), "cut");
-    await_takeover(script, "rz1");
+    script.await(seconds(300), "the member's guest is taken over",
+                 [&] { return missing_in(stage, "rz1", {"cyan"}); });
+    script.must(
+        stage.hold(seconds(90), [&] { return stage.heard_on("blau") == "rz2-c" ? "" : "it ran"; }),
+        "the remote node's guest starts nowhere else");
+    type(script, "twinsite status | grep -A1 'what ran on rz2-c waits'");
+    power_all(script, {"rz2-c"}, "off");
+    type(script, "twinsite go-live --without rz2-c --yes");
+    script.await(seconds(180), "all guests count in rz1", [&] { return missing_in(stage, "rz1"); });
     script.must(stage.lab().join(), "join");
+    power_all(script, {"rz2-c"}, "on");
     await_whole(script);
-    script.must(boots(stage).at("rz2-c") != before.at("rz2-c"), "rz2-c has ended itself");
-    must_not_be_fenced(script, before, nodes_of(stage.plan(), "rz2"));
     script.must_not_restart(guests_of(stage.plan(), "rz2"));
     return script.done();
 }
@@ -239,7 +246,7 @@ protected:
     static void TearDownTestSuite() { LabSession::end(); }
 };
 
-TEST_F(RemoteMajority, ends_itself_with_its_site) {
+TEST_F(RemoteMajority, is_not_taken_for_dead_with_its_site) {
     play({"remote-majority-cut", "the sites lose each other", one_site_takes_over});
 }
 

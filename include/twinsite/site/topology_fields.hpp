@@ -131,7 +131,7 @@ void describe(auto& file, Node& node) {
     file.value("watchdog", node.watchdog,
                {.form = Form::path,
                 .help = "Its watchdog device, like /dev/watchdog. The isolation policies "
-                        "\"majority\" and \"arbitrated\" need one in every node"});
+                        "\"majority\" and \"arbitrated\" need one in every member"});
     file.value(
         "pool", node.pool,
         {.form = Form::pool,

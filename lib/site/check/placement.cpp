@@ -219,7 +219,14 @@ void check_policy(const Topology& topology, std::vector<Finding>& findings) {
         check_arbitrated(topology, findings);
     }
     for (const Node& node : topology.nodes) {
-        if (node.watchdog.empty()) {
+        if (node.remote && !arbitrated) {
+            findings.push_back(
+                {"remote-node-needs-power", Severity::warning, fmt::format("/nodes/{}", node.name),
+                 fmt::format("{} is a remote node and does not end itself: when {} is lost with "
+                             "its PDUs, the VMs that ran on it wait for an operator",
+                             node.name, node.site),
+                 "Accept that, and give VMs that cannot wait a member as their \"host\"."});
+        } else if (node.watchdog.empty() && !node.remote) {
             findings.push_back(
                 {"isolation-policy-incomplete", Severity::error,
                  fmt::format("/nodes/{}", node.name),

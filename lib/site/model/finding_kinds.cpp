@@ -117,6 +117,10 @@ constexpr auto kinds = std::to_array<FindingKind>({
      "nothing "
      "is taken over by itself.",
      "Accept that, or choose the isolation policy \"majority\" with a witness and watchdogs."},
+    {"remote-node-needs-power", file, "VMs of a remote node are not taken over with its site",
+     "Under \"majority\" members count as dead when their watchdogs have run down. A remote node "
+     "is dead only when its outlets or its BMC say so, and these are mostly lost with its site.",
+     "Accept that, and give VMs that cannot wait a member as their \"host\"."},
     {"isolation-policy-incomplete", file, "The isolation policy lacks something that it relies on",
      "\"majority\" needs a witness, a watchdog on each node with sbd's timeout as rendered, "
      "corosync-qdevice running, and protocol C. \"keep-home\" needs two equal sites and no "

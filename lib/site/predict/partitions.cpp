@@ -18,8 +18,9 @@ Partitions::Partitions(const Topology& topology, const Failure& failure)
     find_quorum();
     if (topology.policy.isolation != Isolation::keep_home) {
         for (auto& [name, state] : nodes_) {
-            // Without quorum a node ends itself within its watchdog's time.
-            state.alive = state.alive && quorate_[static_cast<std::size_t>(state.part)];
+            // Without quorum a member ends itself within its watchdog's time.
+            state.alive = state.alive &&
+                          (state.node->remote || quorate_[static_cast<std::size_t>(state.part)]);
         }
     }
     if (topology.policy.isolation == Isolation::arbitrated) {

@@ -70,7 +70,8 @@ std::multiset<std::string> facts(const std::filesystem::path& file) {
 }
 
 /// The example with everything that has a form of its own: a failback window, a node with a BMC
-/// and two PDUs, a node without VMs, a remote one, watchdogs, a group and an order of VMs, a way to migrate.
+/// and two PDUs, a node without VMs, a remote one, watchdogs, a group and an order of VMs, a way to
+/// migrate.
 std::string rich_text() {
     std::string text = example_text();
     const std::vector<std::pair<std::string, std::string>> changes{
@@ -84,10 +85,6 @@ std::string rich_text() {
          "{ \"pdu\": \"pdu-rz1\", \"outlet\": \"3\" }, { \"pdu\": \"pdu-2\", \"outlet\": \"1\" }"},
         {"\"site\": \"rz2\", \"roles\": [\"storage\", \"compute\"]",
          "\"site\": \"rz2\", \"roles\": [\"storage\"]"},
-        {"\"nodes\": {",
-         R"("nodes": { "rz1-c": { "site": "rz1", "roles": ["compute"], "remote": true,
-             "memory_mib": 640, "addresses": { "cluster": ["10.77.1.13"] },
-             "power": [ { "pdu": "pdu-rz1", "outlet": "4" } ] },)"},
         {"\"rot\":  {", "\"rot\":  { \"group\": \"erp\","},
         {"\"rosa\": {", "\"rosa\": { \"group\": \"erp\", \"after\": [\"rot\"],"}};
     for (const auto& [what, with] : changes) {
@@ -95,7 +92,11 @@ std::string rich_text() {
         EXPECT_NE(at, std::string::npos) << what;
         text.replace(at, what.size(), with);
     }
-    return with_majority(text);
+    text = with_majority(text);
+    return text.insert(text.find('{', text.find("\"nodes\"")) + 1,
+                       R"("rz1-c": { "site": "rz1", "roles": ["compute"], "remote": true,
+                           "memory_mib": 640, "addresses": { "cluster": ["10.77.1.13"] },
+                           "power": [ { "pdu": "pdu-rz1", "outlet": "4" } ] },)");
 }
 
 class Forms : public RootedTest {

@@ -53,15 +53,11 @@ TEST_F(Plan, empty_disks_become_a_mirror_without_a_resync) {
 
 TEST_F(Plan, a_remote_node_gets_its_own_services_and_fences_nobody) {
     topology = testing::lab_topology("remote.json");
+    topology.policy.isolation = site::Isolation::majority;
     reports = new_machines(topology);
     EXPECT_THAT(commands(fencing_steps(topology, reports), "rz1-c$"), IsEmpty());
     EXPECT_THAT(commands(service_steps(topology, reports), "rz1-c$"),
                 ElementsAre("rz1-c$ systemctl enable --now pacemaker_remote"));
-    topology.policy.isolation = site::Isolation::majority;
-    EXPECT_THAT(commands(service_steps(topology, reports), "rz1-c$"),
-                ElementsAre("rz1-c$ systemctl enable sbd_remote",
-                            "rz1-c$ systemctl stop pacemaker_remote",
-                            "rz1-c$ systemctl enable --now pacemaker_remote"));
     reports.at("rz1-c").connected = true;
     EXPECT_THAT(commands(service_steps(topology, reports), "rz1-c$"), IsEmpty());
 }

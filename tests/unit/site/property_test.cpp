@@ -60,8 +60,8 @@ Topology random_topology(unsigned seed, std::size_t one_converged_in = 5) {
             node.reserve_mib = 256;
             node.cluster_addresses = {fmt::format("192.0.2.{}", id)};
             node.power = {{"pdu-" + site, std::to_string(i)}};
-            node.watchdog = "/dev/watchdog";
             node.remote = i > 0 && seed % 3 == 0;
+            node.watchdog = node.remote ? "" : "/dev/watchdog";
             node.id = node.remote ? 0 : id;
             ++id;
             topology.nodes.push_back(node);

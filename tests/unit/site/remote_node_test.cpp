@@ -51,6 +51,7 @@ TEST_F(RemoteNode, is_refused_where_it_could_not_be_safe) {
     const std::vector<std::pair<std::function<void()>, std::string>> table{
         {[&] { remote().storage = true; }, "could not count the votes"},
         {[&] { topology.luns[0].mirror.tiebreaker = "rz1-c"; }, "could not count the votes"},
+        {[&] { remote().watchdog = "/dev/watchdog"; }, "sbd may never fire"},
         {[&] { remote().id = 9; }, "Corosync does not know it"},
         {[&] { remote().name = "1c"; }, "cannot begin with a digit"},
         {[&] { topology.nodes[0].site = topology.nodes[1].site = "rz2"; }, "no member of its site"},
@@ -71,6 +72,24 @@ TEST_F(RemoteNode, costs_no_vote_and_gives_none) {
     EXPECT_EQ(outcome.vms[0].fate, VmFate::restarts);
     EXPECT_EQ(outcome.vms[0].to, "rz1-b");
     EXPECT_FALSE(has_quorum(topology, {.nodes = {"rz1-b", "rz2-b"}}, "rz1-c"));
+}
+
+TEST_F(RemoteNode, remote_node_needs_power) {
+    topology.policy.isolation = Isolation::majority;
+    topology.witness = "192.0.2.9";
+    for (Node& node : topology.nodes) {
+        node.watchdog = node.remote ? "" : "/dev/watchdog";
+    }
+    EXPECT_EQ(errors(), "");
+    EXPECT_EQ(std::ranges::count(check(topology), "remote-node-needs-power", &Finding::code), 2);
+    EXPECT_THAT(to_text(render_cib(topology)), HasSubstr("\"rz1-a,rz1-b,rz2-a,rz2-b\""));
+    // blau runs on rz2-c, cyan on rz2-b.
+    const Outcome cut = what_if(topology, {.link = true});
+    EXPECT_EQ(cut.vms[2].fate, VmFate::waits);
+    EXPECT_EQ(cut.vms[3].fate, VmFate::restarts);
+    const Outcome dead = what_if(topology, {.sites = {"rz2"}});
+    EXPECT_EQ(dead.vms[2].reason, "rz2-c is not proven dead");
+    EXPECT_TRUE(dead.needs_go_live);
 }
 
 TEST_F(RemoteNode, is_confirmed_dead_with_its_site_and_is_not_counted) {
