@@ -1,3 +1,4 @@
+#include "lib/cluster/libcib.hpp"
 #include "lib/cluster/xml_bridge.hpp"
 
 #include <twinsite/cluster/configuration.hpp>
@@ -46,16 +47,6 @@ Error from_pacemaker(int code, std::string_view what) {
     }
     return {kind, fmt::format("{}: {}", what, pcmk_strerror(code))};
 }
-
-/// What Pacemaker's library hands out; it frees more than libxml2 would.
-using XmlTree = CHandle<xmlNode, free_xml>;
-
-void close_session(cib_t* session) {
-    session->cmds->signoff(session);
-    cib_delete(session);
-}
-
-using Session = CHandle<cib_t, close_session>;
 
 bool same_version(const site::Xml& a, const site::Xml& b) {
     return a.get("admin_epoch") == b.get("admin_epoch") && a.get("epoch") == b.get("epoch");

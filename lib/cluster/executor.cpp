@@ -1,3 +1,5 @@
+#include "lib/cluster/libcib.hpp"
+
 #include <twinsite/base/handle.hpp>
 #include <twinsite/cluster/executor.hpp>
 
@@ -35,11 +37,6 @@ tl::unexpected<Error> silent(std::string_view who, int code) {
     const bool maybe = code == -ETIME || code == -ETIMEDOUT || code == -ECOMM;
     return fail(maybe ? ErrorKind::timeout : ErrorKind::unreachable,
                 fmt::format("{}: {}", who, pcmk_strerror(code)));
-}
-
-void close_session(cib_t* session) {
-    session->cmds->signoff(session);
-    cib_delete(session);
 }
 
 /// A set that stands elsewhere, or holds under a rule, counts too: in doubt it is left to
@@ -82,7 +79,7 @@ public:
         if ((resource + node).find('\'') != std::string::npos) {
             return false; // XPath has no way to quote a quote
         }
-        const CHandle<cib_t, close_session> session(cib_new());
+        const Session session(cib_new());
         if (!session) {
             return silent("the CIB", -ENOMEM);
         }
@@ -95,7 +92,7 @@ public:
         code = session->cmds->query(
             session.get(), hands_off_path(resource.substr(0, resource.find(':')), node).c_str(),
             &raw, cib_xpath | cib_scope_local | cib_sync_call);
-        const CHandle<xmlNode, free_xml> found(raw);
+        const XmlTree found(raw);
         return code >= 0 || code == -ENXIO ? Result<bool>(code == -ENXIO) : silent("the CIB", code);
     }
 

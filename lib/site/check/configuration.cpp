@@ -143,6 +143,22 @@ void check_properties(const Topology& topology, const Xml& cib, std::vector<Find
     }
 }
 
+/// Without the device's list of hosts, Pacemaker believes of every node that it ends itself.
+void check_watchdog_device(const Topology& topology, const Xml& cib,
+                           std::vector<Finding>& findings) {
+    if (topology.policy.isolation != Isolation::majority || !topology.has_remote_nodes()) {
+        return;
+    }
+    const Xml* device = section(cib, "resources").child_with_id(watchdog_id);
+    if (device == nullptr ||
+        to_lower(value_of(*device, "meta_attributes", "target-role")) == "stopped") {
+        findings.push_back({"cluster-policy-mismatch", Severity::error, std::string(watchdog_id),
+                            "this fence device is missing or disabled: a remote node that lives "
+                            "would be taken for dead, and its VMs would run twice",
+                            "Run \"twinsite apply\", and \"pcs stonith enable watchdog\"."});
+    }
+}
+
 /// fencing-untested: a fence device that never answered.
 void check_fencing_history(const Topology& topology, const Xml& cib,
                            std::vector<Finding>& findings) {
@@ -190,6 +206,7 @@ std::vector<Finding> check_configuration(const Topology& topology, const Xml& ci
     check_constraints(topology, section(cib, "constraints"), findings);
     check_stickiness(topology, cib, findings);
     check_properties(topology, cib, findings);
+    check_watchdog_device(topology, cib, findings);
     check_fencing_history(topology, cib, findings);
     return findings;
 }

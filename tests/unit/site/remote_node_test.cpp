@@ -5,6 +5,7 @@
 #include <twinsite/site/addition.hpp>
 #include <twinsite/site/change.hpp>
 #include <twinsite/site/check.hpp>
+#include <twinsite/site/check_live.hpp>
 #include <twinsite/site/go_live.hpp>
 #include <twinsite/site/render.hpp>
 #include <twinsite/site/what_if.hpp>
@@ -83,6 +84,17 @@ TEST_F(RemoteNode, remote_node_needs_power) {
     EXPECT_EQ(errors(), "");
     EXPECT_EQ(std::ranges::count(check(topology), "remote-node-needs-power", &Finding::code), 2);
     EXPECT_THAT(to_text(render_cib(topology)), HasSubstr("\"rz1-a,rz1-b,rz2-a,rz2-b\""));
+    Xml cib = render_cib(topology);
+    const auto is_warned = [&] {
+        return std::ranges::count(check_configuration(topology, cib), "watchdog", &Finding::where);
+    };
+    EXPECT_EQ(is_warned(), 0);
+    cib.ensure("configuration")
+        .ensure("resources")
+        .child_with_id("watchdog")
+        ->ensure("meta_attributes")
+        .add({"nvpair", {{"name", "target-role"}, {"value", "Stopped"}}, {}});
+    EXPECT_EQ(is_warned(), 1);
     // blau runs on rz2-c, cyan on rz2-b.
     const Outcome cut = what_if(topology, {.link = true});
     EXPECT_EQ(cut.vms[2].fate, VmFate::waits);
