@@ -27,20 +27,11 @@ Status report(const Failure& failure, cluster::Executor& executor, process::Comm
     if (node == failure.monitor.parameters.end()) {
         return fail(ErrorKind::conflict, "its monitor did not say which node this is");
     }
+    if (!may_use_executor(failure.monitor)) { // and "crm_resource --fail" is ignored there
+        return fail(ErrorKind::conflict, "a remote node cannot tell Pacemaker");
+    }
     if (!TRY(executor.is_managed(resource, node->second))) {
         return fail(ErrorKind::conflict, "it is unmanaged or in maintenance");
-    }
-    // Its reason is always "Simulated failure".
-    const auto by_tool = [&]() -> Status {
-        TRY(runner.run_ok(
-            {{"crm_resource", "--fail", "--resource=" + resource, "--node=" + node->second},
-             {},
-             {}},
-            Deadline::after(clock, tool_timeout)));
-        return {};
-    };
-    if (!may_use_executor(failure.monitor)) {
-        return by_tool();
     }
     // Last, so that the controller has no time to begin a stop in between.
     if (!TRY(executor.is_monitored(resource))) {
@@ -56,7 +47,11 @@ Status report(const Failure& failure, cluster::Executor& executor, process::Comm
     if (begun || begun.error().kind == ErrorKind::timeout) {
         return begun.map([](int) {});
     }
-    return by_tool();
+    // Its reason is always "Simulated failure".
+    TRY(runner.run_ok(
+        {{"crm_resource", "--fail", "--resource=" + resource, "--node=" + node->second}, {}, {}},
+        Deadline::after(clock, tool_timeout)));
+    return {};
 }
 
 } // namespace twinsite::daemon

@@ -92,10 +92,10 @@ Result<std::optional<std::filesystem::path>> bring(const Context& context,
 
 Status let_go(const Context& context, const DomainIdentity& identity) {
     auto resumed = context.hypervisor.resume(identity, launch_deadline(context));
-    if (resumed || resumed.error().kind != ErrorKind::conflict) {
+    if (resumed || resumed.error().kind == ErrorKind::timeout) {
         return resumed;
     }
-    // A driver that cannot hold it back has started it already.
+    // A driver that cannot hold it back has started it already; each has its own error for that.
     const Observation seen = observe(context, identity, launch_deadline(context));
     const bool runs =
         seen.daemon == Answer::present && seen.domain.state == hypervisor::DomainState::running;

@@ -53,7 +53,7 @@ EventResult guest_is_killed(Stage& stage) {
     script.run(remote, "pkill -9 -f 'guest=[r]ot'");
     script.await(seconds(60), "it has started again",
                  [&] { return script.so_far(guest).restarts > 0 ? "" : "not yet"; });
-    script.tell(script.run(remote, "crm_mon -1 | grep 'vm_rot asyncmon' && crm_resource -C"));
+    script.tell(script.run(remote, "crm_mon -1 | grep 'vm_rot .*monitor' && crm_resource -C"));
     await_whole(script);
     must_not_be_fenced(script, before);
     script.must_not_restart({guest});
@@ -219,7 +219,7 @@ protected:
     static void TearDownTestSuite() { LabSession::end(); }
 };
 
-TEST_F(RemoteKeepHome, a_killed_guest_is_known_at_once) {
+TEST_F(RemoteKeepHome, a_killed_guest_costs_its_host_nothing) {
     play({"remote-guest", "a guest on a remote node is killed", guest_is_killed});
 }
 

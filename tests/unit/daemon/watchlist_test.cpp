@@ -270,10 +270,10 @@ TEST_F(Watching, a_remote_nodes_executor_is_never_spoken_to) {
 
     testing::FakeClock clock;
     testing::FakeHost host(clock);
-    host.programs = [](const std::vector<std::string>&) { return process::Output(); };
     ScriptedExecutor executor;
     executor.monitored = fail(ErrorKind::internal, "it was asked");
-    EXPECT_TRUE(report({remote, 7, "", now}, executor, host, clock));
+    EXPECT_EQ(report({remote, 7, "", now}, executor, host, clock).error().kind,
+              ErrorKind::conflict);
     EXPECT_EQ(executor.begun, 0);
 }
 
