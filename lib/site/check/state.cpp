@@ -190,12 +190,14 @@ std::vector<Finding> check_state(const Topology& topology, const ClusterState& s
     }
     for (const VmEntry& vm : map.vms) {
         if (vm.place != Place::home) {
-            findings.push_back({"vm-away-from-home", Severity::warning, vm_id(vm.vm->name),
-                                vm.node.empty() ? fmt::format("{} does not run; its home is {}",
-                                                              vm.vm->name, vm.vm->home)
-                                                : fmt::format("{} runs on {}; its home is {}",
-                                                              vm.vm->name, vm.node, vm.vm->home),
-                                how_it_returns(topology, map, vm)});
+            findings.push_back(
+                {"vm-away-from-home", Severity::warning, vm_id(vm.vm->name),
+                 vm.node.empty()
+                     ? fmt::format("{} does not run; its home is {}", vm.vm->name, vm.vm->home)
+                     : fmt::format("{} {} on {}; its home is {}", vm.vm->name,
+                                   vm.place == Place::unknown ? "was last seen" : "runs", vm.node,
+                                   vm.vm->home),
+                 how_it_returns(topology, map, vm)});
         }
         if (vm.apart) {
             findings.push_back({"vm-and-lun-apart", Severity::warning, vm_id(vm.vm->name),

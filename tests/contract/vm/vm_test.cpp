@@ -220,6 +220,18 @@ struct BadFile {
     std::string xml;
 };
 
+/// It ignores that a domain shall start paused, and calls the resume an internal error.
+TEST(VmOfTheTestDriver, starts) {
+    const ScratchDirectory scratch;
+    const auto file =
+        scratch.write("vm.xml", "<domain type='test'><name>g</name><memory>8192</memory>"
+                                "<os><type>hvm</type></os></domain>");
+    const AgentRun start =
+        run_agent("vm", "start", {{"config", file.string()}, {"hypervisor", "test:///default"}},
+                  {{"HA_RSCTMP", scratch.path().string()}});
+    EXPECT_EQ(start.exit_code, 0) << start.reason;
+}
+
 class VmBadFile : public ::testing::TestWithParam<BadFile> {};
 
 TEST_P(VmBadFile, keeps_only_this_node_from_starting_and_nothing_from_stopping) {
