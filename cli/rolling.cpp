@@ -121,6 +121,9 @@ Status Rolling::visit(const std::string& node, const std::function<Status()>& wo
     TRY(await_whole());
     TRY(drain(node, Service::mirrors));
     const auto done = work().and_then([&]() -> Status {
+        if (topology_.node(node)->remote) {
+            return {}; // it is connected when it is taken back
+        }
         SystemClock clock;
         const bool member = poll_until(clock, Deadline::after(clock, wait_), interval, [&] {
             const auto live = look_at_cluster();

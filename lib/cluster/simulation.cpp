@@ -1,6 +1,7 @@
 #include "lib/cluster/scheduler.hpp"
 
 #include <twinsite/cluster/simulation.hpp>
+#include <twinsite/site/drain.hpp>
 
 #include <algorithm>
 #include <optional>
@@ -172,16 +173,9 @@ void time_out_connection(Xml& element, const std::string& node) {
 
 /// The scheduler takes for granted that a connection which it starts will work.
 void keep_disconnected(Xml& cib, const std::string& node) {
-    const std::string id = "unreachable-" + node;
     cib.ensure("configuration")
         .ensure("constraints")
-        .add({"rsc_location",
-              {{"id", id}, {"rsc", node}},
-              {{"rule",
-                {{"id", id + "-rule"}, {"score", "-INFINITY"}},
-                {{"expression",
-                  {{"id", id + "-expr"}, {"attribute", "#uname"}, {"operation", "defined"}},
-                  {}}}}}});
+        .add(site::ban_everywhere("unreachable-" + node, node));
 }
 
 /// What the mirror agent publishes then.

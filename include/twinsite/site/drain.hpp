@@ -43,4 +43,7 @@ std::string last_copy_on(const Topology& topology, const ClusterState& state,
 std::vector<std::string> single_copies(const Topology& topology,
                                        const std::vector<std::string>& nodes);
 
+/// The constraint ID, which keeps RESOURCE from every node.
+Xml ban_everywhere(const std::string& id, const std::string& resource);
+
 } // namespace twinsite::site

@@ -166,7 +166,27 @@ void take_back_constraints(Xml& cib, Xml& node) {
     }
 }
 
+/// A remote node that goes down while it is connected is fenced, however orderly it does so.
+void disconnect_if_remote(Xml& cib, const Xml& node) {
+    Xml& configuration = cib.ensure("configuration");
+    const std::string name(node.get("uname"));
+    if (node.get("type") == "remote" &&
+        configuration.ensure("resources").child_with_id(name) != nullptr) {
+        Xml ban = ban_everywhere(drain_id(node) + "-connection", name);
+        configuration.ensure("constraints").add(std::move(ban));
+    }
+}
+
 } // namespace
+
+Xml ban_everywhere(const std::string& id, const std::string& resource) {
+    const Xml any_node{"expression",
+                       {{"id", id + "-expr"}, {"attribute", "#uname"}, {"operation", "defined"}},
+                       {}};
+    return {"rsc_location",
+            {{"id", id}, {"rsc", resource}},
+            {{"rule", {{"id", id + "-rule"}, {"score", "-INFINITY"}}, {any_node}}}};
+}
 
 std::set<std::string> nodes_in_standby(const Xml& cib) {
     std::set<std::string> found;
@@ -198,6 +218,9 @@ Result<StandbyChange> with_standby(Xml cib, const std::vector<std::string>& node
         } else if (!standby && pair != nullptr) {
             take_back_standby(*node);
         }
+        if (standby) {
+            disconnect_if_remote(cib, *node);
+        }
     }
     return StandbyChange{std::move(cib), std::move(left)};
 }
@@ -217,6 +240,7 @@ Result<StandbyChange> with_mirrors_only(Xml cib, const Topology& topology,
         node.add({"instance_attributes", {{"id", drain_id(node) + "-set"}}, {pair}});
         std::ranges::move(drain_constraints(topology, resources, node),
                           std::back_inserter(constraints.children));
+        disconnect_if_remote(change.cib, node);
     }
     return change;
 }

@@ -195,15 +195,17 @@ void merge_prefixed(Xml& live, const Xml& wanted) {
 }
 
 /// A ban on a LUN that the topology no longer has would refer to nothing, and no agent is left to
-/// lift it. Every other ban stays: it keeps a stale copy from being promoted.
-void drop_bans_of_gone_mirrors(Xml& configuration) {
+/// lift it; so with a drain's ban on a remote node. Every other ban stays: it keeps a stale copy
+/// from being promoted.
+void drop_bans_of_gone_resources(Xml& configuration) {
     Xml* constraints = configuration.child("constraints");
     const Xml* resources = configuration.child("resources");
     if (constraints == nullptr || resources == nullptr) {
         return;
     }
     std::erase_if(constraints->children, [&](const Xml& element) {
-        return is_mirror_ban(element.get("id")) &&
+        const std::string_view id = element.get("id");
+        return (is_mirror_ban(id) || (id.starts_with(drain_prefix) && element.has("rsc"))) &&
                resources->child_with_id(element.get("rsc")) == nullptr;
     });
 }
@@ -354,7 +356,7 @@ Result<Xml> merge_cib(const Xml& live, const Xml& wanted) {
             merge_prefixed(*levels, Xml{});
         }
     }
-    drop_bans_of_gone_mirrors(*configuration);
+    drop_bans_of_gone_resources(*configuration);
     merge_tag(*configuration, *want);
     return merged;
 }

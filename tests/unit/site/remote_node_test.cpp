@@ -6,6 +6,7 @@
 #include <twinsite/site/change.hpp>
 #include <twinsite/site/check.hpp>
 #include <twinsite/site/check_live.hpp>
+#include <twinsite/site/drain.hpp>
 #include <twinsite/site/go_live.hpp>
 #include <twinsite/site/render.hpp>
 #include <twinsite/site/what_if.hpp>
@@ -128,6 +129,20 @@ TEST_F(RemoteNode, keeps_the_connection_that_pcs_has_made) {
     EXPECT_TRUE(merge_cib(live, render_cib(topology)));
     resources.children.front().set("type", "Dummy");
     EXPECT_FALSE(merge_cib(live, render_cib(topology)));
+}
+
+TEST_F(RemoteNode, is_disconnected_while_it_is_drained) {
+    const Xml live = render_cib(topology);
+    for (const Xml& drained : {with_standby(live, {"rz1-c"}, true).value().cib,
+                               with_mirrors_only(live, topology, {"rz1-c"}).value().cib}) {
+        EXPECT_THAT(to_text(merge_cib(drained, live).value()), HasSubstr("rz1-c-connection"));
+        EXPECT_EQ(with_standby(drained, {"rz1-c"}, false).value().cib, live);
+        Topology without = topology;
+        without.vms.clear();
+        without.nodes.erase(without.nodes.begin() + 4);
+        EXPECT_THAT(to_text(merge_cib(drained, render_cib(without)).value()),
+                    Not(HasSubstr("rz1-c-connection")));
+    }
 }
 
 TEST_F(RemoteNode, is_not_made_of_a_member_by_an_apply) {
