@@ -14,6 +14,20 @@ namespace twinsite::site {
 
 namespace cib {
 
+namespace {
+
+/// Pacemaker probes every resource on every node at once, and starts a lost site's VMs at once.
+/// Its CIB evicts a controller that is 500 messages behind, which ends it (docs/admin/speed.md).
+bool can_flood_its_cib(const Topology& topology) {
+    constexpr std::size_t backlog = 500;
+    constexpr std::size_t resources_of_a_lun = 3;
+    const std::size_t resources =
+        topology.vms.size() + resources_of_a_lun * topology.luns.size() + topology.nodes.size();
+    return 2 * resources * topology.nodes.size() > backlog; // an action's beginning, and its end
+}
+
+} // namespace
+
 void add_cluster_properties(const Topology& topology, Xml& crm_config) {
     const bool keep_home = topology.policy.isolation == Isolation::keep_home;
     const bool majority = topology.policy.isolation == Isolation::majority;
@@ -45,6 +59,7 @@ void add_cluster_properties(const Topology& topology, Xml& crm_config) {
          // Guests make the load of their hosts: throttled by it, a cluster that has just lost a
          // host fences and recovers one action after the other (decision 0075).
          {"load-threshold", "1000%"},
+         {"batch-limit", can_flood_its_cib(topology) ? "64" : ""},
          // More migrations at once share one wire and finish no earlier.
          {"migration-limit", "2"}});
 }

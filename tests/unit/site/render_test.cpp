@@ -425,5 +425,16 @@ TEST(RenderCorosync, asks_the_witness) {
     EXPECT_THAT(render_corosync(topology), HasSubstr("host: 192.0.2.9"));
 }
 
+TEST(RenderedCib, limits_actions_where_they_could_flood_the_controller) {
+    Topology topology = testing::example_topology();
+    EXPECT_EQ(to_text(render_cib(topology)).find("batch-limit"), std::string::npos);
+    while (topology.vms.size() < 60) {
+        topology.vms.push_back(topology.vms.front());
+        topology.vms.back().name += std::to_string(topology.vms.size());
+    }
+    EXPECT_NE(to_text(render_cib(topology)).find(R"(name="batch-limit" value="64")"),
+              std::string::npos);
+}
+
 } // namespace
 } // namespace twinsite::site

@@ -1,4 +1,5 @@
-"""Sixteen real nodes in the lab, under the policy majority: at rest, a host lost, a site lost."""
+"""What needs the lab: sixteen nodes, and migrations."""
+import contextlib
 import json
 import os
 import re
@@ -52,14 +53,21 @@ def lose(layout, guests, what, nodes):
           f"again after {back:.1f} s; hosts fenced wrongly: {len(set(fenced) - set(nodes))}, I/O errors: {guests.errors}", flush=True)  # fmt: skip
 
 
-def measure(build, token_ms):
+@contextlib.contextmanager
+def lab(build, whole, *options):
     with tempfile.NamedTemporaryFile("w", suffix=".json") as file:
-        json.dump(topology(token_ms), file)
+        json.dump(whole, file)
         file.flush()
-        subprocess.run([TOP / "lab/lab", "up", "--build", build, "--topology", file.name, "--majority", "--owner", str(os.getpid())],
+        subprocess.run([TOP / "lab/lab", "up", "--build", build, "--topology", file.name, "--owner", str(os.getpid()), *options],
                        check=True, stdout=subprocess.DEVNULL)  # fmt: skip
     try:
-        layout, guests = current(), timeline.Guests()
+        yield current(), timeline.Guests()
+    finally:
+        cli.down(quiet=True)
+
+
+def sixteen(build, token_ms):
+    with lab(build, topology(token_ms), "--majority") as (layout, guests):
         observer = layout.node("rz1-a")
         timeline.until(300, "all guests count", lambda: all(map(guests.counts, layout.vms)))
         in_force = remote.call(observer, "corosync-cmapctl runtime.config.totem.").stdout
@@ -74,5 +82,22 @@ def measure(build, token_ms):
         lose(layout, guests, "a host is lost", [host])
         cli.wait_until_settled(observer, 300)
         lose(layout, guests, "the rest of its site", [name for name in layout.nodes if name.startswith("rz2") and name != host])
-    finally:
-        cli.down(quiet=True)
+
+
+def migrations(build):
+    whole = json.loads((TOP / "lab/config/topology.json").read_text())
+    whole["vms"] = {f"g{each}": {**whole["vms"]["rot"], "host": "rz1-b", "config": f"/etc/twinsite/vm/g{each}.xml"} for each in range(6)}
+    with lab(build, whole, "--node-mib", "1024") as (layout, guests):
+        observer = layout.node("rz2-b")
+        print("migration-limit   there and back, s   longest pause, s")
+        for limit in (1, 2, 6):
+            remote.call(observer, f"crm_attribute --name migration-limit --update {limit}")
+            took, since = 0, time.time()
+            for standby, host in (("on", "rz1-a"), ("off", "rz1-b")):
+                cli.wait_until_settled(observer, 120)
+                began = time.time()
+                remote.call(observer, f"crm_standby --node rz1-b --update {standby}")
+                timeline.until(300, "all guests count on " + host, lambda: {guests.hosts.get(each) for each in layout.vms} == {host})
+                took += time.time() - began
+            pause = max(end - begin for begin, end in (guests.longest_pause(each, since) for each in layout.vms))
+            print(f"{limit:15} {took:19.1f} {pause:18.1f}", flush=True)
