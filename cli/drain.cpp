@@ -1,6 +1,7 @@
 #include "cli/commands.hpp"
 #include "cli/live.hpp"
 #include "cli/prediction.hpp"
+#include "cli/settle.hpp"
 
 #include <twinsite/site/drain.hpp>
 
@@ -18,6 +19,20 @@ void print_left(const std::vector<std::string>& nodes, bool away) {
         fmt::print("{} was put into standby by somebody else, and stays there{}\n", node,
                    away ? "" : fmt::format("; to end it: crm_standby --node {} --delete", node));
     }
+}
+
+/// When the VMs have left.
+Status disconnect(const std::vector<std::string>& nodes) {
+    constexpr std::chrono::minutes to_leave{15};
+    const auto configuration = TRY(cluster::open_configuration());
+    TRY(wait_until_settled(*configuration, to_leave));
+    const auto live = TRY(look_at_cluster());
+    const site::Xml after = site::with_disconnected(live.cib, live.state, nodes);
+    if (after == live.cib) {
+        return {};
+    }
+    TRY(configuration->change(live.cib, after));
+    return wait_until_settled(*configuration, to_leave);
 }
 
 } // namespace
@@ -46,6 +61,9 @@ Exit run_drain(const Options& options, const DrainOptions& drain) {
     if (!change) {
         return report(options, change.error(), exit_for_error(change.error()));
     }
+    if (drain.away) {
+        change->cib = site::with_disconnected(std::move(change->cib), live->state, *nodes);
+    }
     const auto alone = drain.away && !drain.keep_mirrors
                            ? site::single_copies(*loaded.topology, *nodes)
                            : std::vector<std::string>{};
@@ -62,6 +80,15 @@ Exit run_drain(const Options& options, const DrainOptions& drain) {
     }
     const Exit done = carry_out(options, *live->configuration, *prediction, drain.consent,
                                 {{"left_in_standby", change->left}, {"single_copies", alone}});
+    const bool any_remote = std::ranges::any_of(
+        *nodes, [&](const auto& name) { return loaded.topology->node(name)->remote; });
+    if (done == Exit::fine && drain.away && drain.consent.yes && any_remote) {
+        if (const auto ended = disconnect(*nodes); !ended) {
+            return report(options,
+                          ended.error().in("still connected, run it again before it goes down"),
+                          Exit::cluster);
+        }
+    }
     return done == Exit::fine && !drain.away && !change->left.empty() ? Exit::findings : done;
 }
 

@@ -20,7 +20,7 @@ HOSTS_OF_A_SITE, GUESTS_OF_A_SITE, REST_S = 8, 4, 60
 
 def topology(token_ms):
     whole = json.loads((TOP / "lab/config/topology.json").read_text())
-    whole["corosync"] = {"token_ms": token_ms} if token_ms else {}
+    whole["corosync"] = {"token_ms": token_ms}
     models, whole["vms"] = whole["vms"], {}
     for number, (site, model) in enumerate((("rz1", "rot"), ("rz2", "blau"))):
         whole["nodes"][site + "-a"]["roles"] = ["storage"]
@@ -67,7 +67,7 @@ def lab(build, whole, *options):
 
 
 def sixteen(build, token_ms):
-    with lab(build, topology(token_ms), "--majority") as (layout, guests):
+    with lab(build, topology(token_ms)) as (layout, guests):
         observer = layout.node("rz1-a")
         timeline.until(300, "all guests count", lambda: all(map(guests.counts, layout.vms)))
         in_force = remote.call(observer, "corosync-cmapctl runtime.config.totem.").stdout
@@ -81,7 +81,8 @@ def sixteen(build, token_ms):
         host = guests.hosts["blau0"]
         lose(layout, guests, "a host is lost", [host])
         cli.wait_until_settled(observer, 300)
-        lose(layout, guests, "the rest of its site", [name for name in layout.nodes if name.startswith("rz2") and name != host])
+        plain = [name for name in layout.nodes if name.startswith("rz2") and name not in (host, "rz2-a")]
+        lose(layout, guests, "all other plain hosts of its site", plain)
 
 
 def migrations(build):

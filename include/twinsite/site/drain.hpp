@@ -43,6 +43,11 @@ std::string last_copy_on(const Topology& topology, const ClusterState& state,
 std::vector<std::string> single_copies(const Topology& topology,
                                        const std::vector<std::string>& nodes);
 
+/// The cluster lets go of those of NODES that are remote and run nothing, until with_standby()
+/// takes them back: one that goes down while it is connected is fenced. Not earlier, because
+/// Pacemaker migrates nothing from a node whose connection is to end.
+Xml with_disconnected(Xml cib, const ClusterState& state, const std::vector<std::string>& nodes);
+
 /// The constraint ID, which keeps RESOURCE from every node.
 Xml ban_everywhere(const std::string& id, const std::string& resource);
 

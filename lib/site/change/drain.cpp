@@ -166,15 +166,10 @@ void take_back_constraints(Xml& cib, Xml& node) {
     }
 }
 
-/// A remote node that goes down while it is connected is fenced, however orderly it does so.
-void disconnect_if_remote(Xml& cib, const Xml& node) {
-    Xml& configuration = cib.ensure("configuration");
-    const std::string name(node.get("uname"));
-    if (node.get("type") == "remote" &&
-        configuration.ensure("resources").child_with_id(name) != nullptr) {
-        Xml ban = ban_everywhere(drain_id(node) + "-connection", name);
-        configuration.ensure("constraints").add(std::move(ban));
-    }
+bool runs_anything(const ClusterState& state, std::string_view node) {
+    return std::ranges::any_of(state.resources, [node](const auto& each) {
+        return std::ranges::count(each.second.running, node, &Instance::node) > 0;
+    });
 }
 
 } // namespace
@@ -218,9 +213,6 @@ Result<StandbyChange> with_standby(Xml cib, const std::vector<std::string>& node
         } else if (!standby && pair != nullptr) {
             take_back_standby(*node);
         }
-        if (standby) {
-            disconnect_if_remote(cib, *node);
-        }
     }
     return StandbyChange{std::move(cib), std::move(left)};
 }
@@ -240,9 +232,24 @@ Result<StandbyChange> with_mirrors_only(Xml cib, const Topology& topology,
         node.add({"instance_attributes", {{"id", drain_id(node) + "-set"}}, {pair}});
         std::ranges::move(drain_constraints(topology, resources, node),
                           std::back_inserter(constraints.children));
-        disconnect_if_remote(change.cib, node);
     }
     return change;
+}
+
+Xml with_disconnected(Xml cib, const ClusterState& state, const std::vector<std::string>& nodes) {
+    for (const std::string& name : nodes) {
+        const Xml* node = entry_of(cib, name);
+        if (node == nullptr || node->get("type") != "remote" || state.resource(name) == nullptr ||
+            runs_anything(state, name)) {
+            continue;
+        }
+        const std::string id = drain_id(*node) + "-connection";
+        Xml& constraints = cib.ensure("configuration").ensure("constraints");
+        if (constraints.child_with_id(id) == nullptr) {
+            constraints.add(ban_everywhere(id, name));
+        }
+    }
+    return cib;
 }
 
 std::string last_copy_on(const Topology& topology, const ClusterState& state,

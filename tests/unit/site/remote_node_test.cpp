@@ -133,8 +133,14 @@ TEST_F(RemoteNode, keeps_the_connection_that_pcs_has_made) {
 
 TEST_F(RemoteNode, is_disconnected_while_it_is_drained) {
     const Xml live = render_cib(topology);
-    for (const Xml& drained : {with_standby(live, {"rz1-c"}, true).value().cib,
-                               with_mirrors_only(live, topology, {"rz1-c"}).value().cib}) {
+    ClusterState empty;
+    empty.resources["rz1-c"].running = {{"rz1-b"}};
+    ClusterState busy = empty;
+    busy.resources["vm_rot"].running = {{"rz1-c"}};
+    for (const Xml& first : {with_standby(live, {"rz1-c"}, true).value().cib,
+                             with_mirrors_only(live, topology, {"rz1-c"}).value().cib}) {
+        EXPECT_EQ(with_disconnected(first, busy, {"rz1-c"}), first) << "its VMs would restart";
+        const Xml drained = with_disconnected(first, empty, {"rz1-c", "rz1-b"});
         EXPECT_THAT(to_text(merge_cib(drained, live).value()), HasSubstr("rz1-c-connection"));
         EXPECT_EQ(with_standby(drained, {"rz1-c"}, false).value().cib, live);
         Topology without = topology;
