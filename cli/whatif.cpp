@@ -110,9 +110,13 @@ double seconds(std::int64_t milliseconds) {
 }
 
 /// What the outcome takes until it is there.
-void print_times(const site::Times& times, bool cut) {
+void print_times(const site::Times& times, bool cut, bool remote_nodes) {
     fmt::print("A lost host is noticed after {:.1f} s (token {:.1f} s, consensus {:.1f} s).\n",
                seconds(times.noticed_ms()), seconds(times.token_ms), seconds(times.consensus_ms));
+    if (remote_nodes) {
+        fmt::print("A lost remote node is noticed after {} s at most.\n",
+                   site::remote_interval_s + times.remote_timeout_s());
+    }
     if (!cut) {
         return;
     }
@@ -201,7 +205,7 @@ Exit run_whatif(const Options& options, const WhatIfOptions& whatif) {
         print_json(json);
     } else {
         print_outcome(options, outcome);
-        print_times(times, failure->link);
+        print_times(times, failure->link, loaded.topology->has_remote_nodes());
         if (outcome.needs_go_live) {
             fmt::print(go_live_hint);
         }

@@ -15,16 +15,16 @@ import timeline  # noqa: E402
 from twinsite_lab import cli, power, remote  # noqa: E402
 from twinsite_lab.layout import STATE, current  # noqa: E402
 
-HOSTS_OF_A_SITE, GUESTS_OF_A_SITE, REST_S = 8, 4, 60
+GUESTS_OF_A_SITE, REST_S = 2, 60
 
 
-def topology(token_ms):
+def topology(nodes, token_ms):
     whole = json.loads((TOP / "lab/config/topology.json").read_text())
     whole["corosync"] = {"token_ms": token_ms}
     models, whole["vms"] = whole["vms"], {}
     for number, (site, model) in enumerate((("rz1", "rot"), ("rz2", "blau"))):
         whole["nodes"][site + "-a"]["roles"] = ["storage"]
-        for host in range(2, HOSTS_OF_A_SITE):
+        for host in range(2, nodes // 2):
             last = 50 + 10 * number + host
             whole["nodes"][f"{site}-{chr(ord('a') + host)}"] = {
                 **whole["nodes"][site + "-b"], "power": [{"pdu": "pdu-" + site, "outlet": str(host + 2)}],
@@ -66,8 +66,8 @@ def lab(build, whole, *options):
         cli.down(quiet=True)
 
 
-def sixteen(build, token_ms):
-    with lab(build, topology(token_ms)) as (layout, guests):
+def many_nodes(build, nodes, token_ms):
+    with lab(build, topology(nodes, token_ms)) as (layout, guests):
         observer = layout.node("rz1-a")
         timeline.until(300, "all guests count", lambda: all(map(guests.counts, layout.vms)))
         in_force = remote.call(observer, "corosync-cmapctl runtime.config.totem.").stdout

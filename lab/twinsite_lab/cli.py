@@ -120,13 +120,15 @@ def up(arguments):
     bmc.start(layout)
     say("power on")
     powered = time.monotonic()
-    for node in layout.nodes.values():
+    for count, node in enumerate(layout.nodes.values(), 1):
         power.supply(node)
+        if layout.is_crowded and not arguments.empty and not node.remote:
+            wait_for_membership(node, min(count, len(layout.members)))
     in_parallel(lambda node: remote.wait_until_reachable(node, max(60, 15 * len(layout.nodes))), layout.nodes.values())
     for node in layout.nodes.values():
         programs.check_installed(node)
     say(f"all nodes booted ({time.monotonic() - began:.0f} s)")
-    if time.monotonic() - powered > SLOW_BOOT:
+    if time.monotonic() - powered > SLOW_BOOT and not layout.is_crowded:
         say("nodes are slow on this machine: Corosync and Pacemaker may miss their deadlines; lab/node-cost tells why")
     if not arguments.bare and not arguments.empty:
         wait_for_cluster(layout, max(180, 30 * len(layout.nodes)))
@@ -154,6 +156,14 @@ def lay_out_topology(arguments):
     if arguments.bmc:
         bmc.add_to(topology)
     (STATE / "topology.json").write_text(json.dumps(topology, indent=2) + "\n")
+
+
+def wait_for_membership(node, count):
+    """Corosync spins while a membership forms: many at once on few cores never finish."""
+    remote.wait_until_reachable(node, 120)
+    line = f"until [ \"$(corosync-quorumtool -l | grep -c '^ *[0-9]')\" -ge {count} ]; do sleep 1; done"
+    remote.call(node, line + " 2>/dev/null", timeout=180)
+    say(f"{node.name} has joined")
 
 
 def view_of(node):

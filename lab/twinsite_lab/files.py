@@ -136,7 +136,9 @@ def lay_out_etc(layout, twinsite, empty, real=None):
         write(etc / "twinsite" / "vm" / f"{name}.xml", guest_xml(layout, name, real))
     if empty:
         return
-    write(etc / "corosync" / "corosync.conf", render(twinsite, layout, "corosync"))
+    # At real-time priority its main thread, when it spins, keeps its own network's threads from a node's one CPU.
+    no_priority = "system {\n    sched_rr: no\n}\n" if layout.is_crowded else ""
+    write(etc / "corosync" / "corosync.conf", render(twinsite, layout, "corosync") + no_priority)
     key = etc / "corosync" / "authkey"
     key.write_bytes(secrets.token_bytes(256))
     key.chmod(0o400)

@@ -101,6 +101,7 @@ class Layout:
                 outlets=[(supply["pdu"], supply["outlet"]) for supply in spec.get("power", []) if "pdu" in supply],
             )
         self.members = {name: node for name, node in self.nodes.items() if not node.remote}
+        self.is_crowded = len(self.members) > 4 * os.cpu_count()
         self.pdus = {
             name: Pdu(name, spec["site"], spec["address"], spec.get("port", SNMP))
             for name, spec in self.topology.get("pdus", {}).items()

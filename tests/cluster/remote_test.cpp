@@ -165,7 +165,8 @@ EventResult removed_and_added(Stage& stage) {
     const auto before = boots(stage);
     type(script, "sed -i 's/\"host\": \"rz2-c\",//' /etc/twinsite/topology.json && "
                  "twinsite sync --yes && twinsite apply --yes --wait 120");
-    type(script, "twinsite node remove rz2-c --confirm rz2-c --yes && ! cibadmin -Q | grep rz2-c");
+    type(script, "twinsite node remove rz2-c --confirm rz2-c --yes && "
+                 "! { cibadmin -Q -o configuration; crm_mon -1; } | grep rz2-c");
     script.run("rz2-c", "! pidof pacemaker-remoted");
     type(script, "twinsite node add rz2-c like=rz2-b remote=true addr=10.77.1.23 addr=10.77.2.23 "
                  "outlet=pdu-rz2:4 --yes");
