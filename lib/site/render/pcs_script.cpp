@@ -164,9 +164,11 @@ std::string render_pcs(const Xml& cib, PcsSyntax syntax) {
         }
         text += " --force\n";
     }
+    // Last and as XML: pcs takes a remote node's entry for a second use of its connection's id.
+    std::string remote_nodes;
     for (const Xml& node : configuration.child("nodes")->children) {
-        if (node.get("type") == "remote") { // pcs sets no attributes before it has connected
-            text += fmt::format("x nodes {}\n", shell_word(to_line(node)));
+        if (node.get("type") == "remote") {
+            remote_nodes += fmt::format("x nodes {}\n", shell_word(to_line(node)));
             continue;
         }
         text += fmt::format("p node attribute {}{}\n", node.get("uname"),
@@ -198,7 +200,7 @@ std::string render_pcs(const Xml& cib, PcsSyntax syntax) {
             text += "\n";
         }
     }
-    return text;
+    return text + remote_nodes;
 }
 
 } // namespace twinsite::site
