@@ -158,7 +158,9 @@ TEST_F(NodeDaemon, serves_metrics_over_tls_and_waits_for_its_port) {
         python3 -m http.server 9943 --bind 127.0.0.1 2>/dev/null >&2 &
         other=$!
         await 10 'ss -ltn | grep 9943'
-        start_twinsited --tls-certificate /tmp/certificate --tls-key /tmp/key
+        ecc=sensors/sys/devices/system/edac/mc/mc0
+        mkdir -p $ecc && echo 0 | tee $ecc/ce_count >$ecc/ue_count && ln -s /proc sensors/proc
+        start_twinsited --sensors /tmp/sensors --tls-certificate /tmp/certificate --tls-key /tmp/key
         await 10 'grep "no metrics are served" twinsited.log'
         kill $other
         get() { SSL_CERT_FILE=certificate python3 -c "import urllib.request as u; print(u.urlopen('$1').read().decode())"; }
