@@ -12,6 +12,7 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
 #include <stdexcept>
 
 namespace twinsite::testing {
@@ -26,19 +27,31 @@ const std::string models = TWINSITE_TEST_MODEL_DIR;
 
 } // namespace
 
-std::uint16_t free_port() {
-    const FileDescriptor socket(::socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0));
-    sockaddr_in address{};
-    address.sin_family = AF_INET;
-    address.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
+namespace {
+
+/// The port that a socket of TYPE gets when it asks for WANTED (0: any), or 0.
+std::uint16_t bound(int type, std::uint16_t wanted) {
+    const FileDescriptor socket(::socket(AF_INET, type | SOCK_CLOEXEC, 0));
+    sockaddr_in address{AF_INET, htons(wanted), {htonl(INADDR_LOOPBACK)}, {}};
     socklen_t size = sizeof address;
     // NOLINTBEGIN(cppcoreguidelines-pro-type-reinterpret-cast): the sockets API is made so.
-    if (::bind(socket.get(), reinterpret_cast<const sockaddr*>(&address), size) != 0 ||
-        ::getsockname(socket.get(), reinterpret_cast<sockaddr*>(&address), &size) != 0) {
-        throw std::runtime_error("no free port");
-    }
+    const bool got = ::bind(socket.get(), reinterpret_cast<const sockaddr*>(&address), size) == 0 &&
+                     ::getsockname(socket.get(), reinterpret_cast<sockaddr*>(&address), &size) == 0;
     // NOLINTEND(cppcoreguidelines-pro-type-reinterpret-cast)
-    return ntohs(address.sin_port);
+    return got ? ntohs(address.sin_port) : 0;
+}
+
+} // namespace
+
+std::uint16_t free_port() {
+    static std::set<std::uint16_t> given; // their servers may not have started yet
+    for (int tries = 0; tries < 100; ++tries) {
+        const std::uint16_t port = bound(SOCK_STREAM, 0);
+        if (port != 0 && bound(SOCK_DGRAM, port) == port && given.insert(port).second) {
+            return port;
+        }
+    }
+    throw std::runtime_error("no free port");
 }
 
 FenceRun run_fence_agent(const std::string& input, const std::vector<std::string>& arguments) {

@@ -24,7 +24,7 @@ struct FenceRun {
 /// any.
 FenceRun run_fence_agent(const std::string& input, const std::vector<std::string>& arguments = {});
 
-/// A port of the loopback that nobody has now.
+/// A port of the loopback that nobody has now, for TCP or for UDP.
 std::uint16_t free_port();
 
 class PduSimulation {

@@ -109,16 +109,21 @@ TEST_F(WitnessTroubles, one_of_three_members_may_end) {
     ASSERT_TRUE(witness->renew_lease(Milliseconds(8'000), within(2'000)));
     ASSERT_TRUE(witness->commit(arbiter::renew("a1", a1), within(2'000))->done);
     for (std::size_t ends = 0; ends < servers.size(); ++ends) { // one of them leads
+        for (const auto& server : servers) {
+            ASSERT_TRUE(comes(*opened({.urls = {server->url()}, .cluster = "test"}), *server));
+            ASSERT_FALSE(server->ended()) << server->options().name << " did not start";
+        }
         servers[ends].reset();
         const TimePoint before = clock.now();
-        EXPECT_TRUE(poll_until(clock, within(8'000), Milliseconds(50), [&] {
-            return witness->renew_lease(Milliseconds(8'000), within(1'500)).has_value();
-        }));
+        Status renewed;
+        poll_until(clock, within(8'000), Milliseconds(50), [&] {
+            renewed = witness->renew_lease(Milliseconds(8'000), within(1'500));
+            return renewed.has_value();
+        });
+        EXPECT_TRUE(renewed) << renewed.error().message;
         const auto answer = witness->commit(arbiter::still_there("a1", a1), within(1'500));
         EXPECT_TRUE(answer && answer->done) << "after " << (clock.now() - before).count();
         servers[ends] = std::make_unique<EtcdServer>(scratch.path(), options[ends]);
-        const auto back = opened({.urls = {servers[ends]->url()}, .cluster = "test"});
-        ASSERT_TRUE(comes(*back, *servers[ends]));
     }
 }
 
