@@ -30,7 +30,6 @@ using deploy::Verdict;
 using std::chrono::seconds;
 
 constexpr Milliseconds to_form{180000};
-constexpr Milliseconds to_be_promoted{60000};
 constexpr unsigned settle_s = 300;
 constexpr std::chrono::minutes to_boot{15};
 
@@ -78,8 +77,6 @@ public:
             }
             machines_.look(Machines::Scope::storage);
         }
-        const bool has_new_mirrors =
-            new_cluster || !deploy::mirror_steps(topology_, machines_.reports(), named_).empty();
         if (const auto done = prepare_nodes(); !done) {
             return report(options_, done.error().in("not finished, run it again"), Exit::findings);
         }
@@ -89,11 +86,6 @@ public:
             {.consent = {.yes = true, .allow_restarts = new_cluster, .wait_s = settle_s}});
         if (applied != Exit::fine) {
             return applied;
-        }
-        // Between a new mirror's start and its first score the scheduler has nothing to do.
-        if (SystemClock clock; has_new_mirrors) {
-            poll_until(clock, Deadline::after(clock, to_be_promoted), seconds(1),
-                       [&] { return everything_runs(); });
         }
         if (const auto tested = how_.test_fencing ? test_fencing() : Status(); !tested) {
             return report(options_, tested.error(), Exit::findings);
@@ -108,14 +100,6 @@ private:
         const auto live = look_at_cluster();
         if (!live || std::ranges::count(site::check_cluster(topology_, live->cib, live->state),
                                         site::Severity::error, &site::Finding::severity) > 0) {
-            return false;
-        }
-        return everything_runs();
-    }
-
-    [[nodiscard]] bool everything_runs() const {
-        const auto live = look_at_cluster();
-        if (!live) {
             return false;
         }
         const auto runs = [](const auto& entry) {

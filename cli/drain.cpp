@@ -22,17 +22,22 @@ void print_left(const std::vector<std::string>& nodes, bool away) {
 }
 
 /// When the VMs have left.
-Status disconnect(const std::vector<std::string>& nodes) {
+Status disconnect(const site::Topology& topology, const std::vector<std::string>& nodes) {
     constexpr std::chrono::minutes to_leave{15};
     const auto configuration = TRY(cluster::open_configuration());
     TRY(wait_until_settled(*configuration, to_leave));
     const auto live = TRY(look_at_cluster());
     const site::Xml after = site::with_disconnected(live.cib, live.state, nodes);
-    if (after == live.cib) {
+    if (after != live.cib) {
+        TRY(configuration->change(live.cib, after));
+        TRY(wait_until_settled(*configuration, to_leave));
+    }
+    if (!configuration->acts()) {
         return {};
     }
-    TRY(configuration->change(live.cib, after));
-    return wait_until_settled(*configuration, to_leave);
+    const auto then = TRY(look_at_cluster());
+    const std::string why = site::still_connected(topology, then.state, nodes);
+    return why.empty() ? Status{} : fail(ErrorKind::conflict, why);
 }
 
 } // namespace
@@ -83,10 +88,11 @@ Exit run_drain(const Options& options, const DrainOptions& drain) {
     const bool any_remote = std::ranges::any_of(
         *nodes, [&](const auto& name) { return loaded.topology->node(name)->remote; });
     if (done == Exit::fine && drain.away && drain.consent.yes && any_remote) {
-        if (const auto ended = disconnect(*nodes); !ended) {
-            return report(options,
-                          ended.error().in("still connected, run it again before it goes down"),
-                          Exit::cluster);
+        if (const auto ended = disconnect(*loaded.topology, *nodes); !ended) {
+            return report(
+                options,
+                ended.error().in("still connected, and fenced if it goes down; run it again"),
+                Exit::cluster);
         }
     }
     return done == Exit::fine && !drain.away && !change->left.empty() ? Exit::findings : done;

@@ -257,7 +257,14 @@ Exit carry_out(const Options& options, cluster::Configuration& live, const Predi
         }
     }
     // Without a change as well: a run that was interrupted may have made it.
-    if (const auto settled = await_settled(live, consent); !settled) {
+    Status settled = await_settled(live, consent);
+    if (settled && consent.wait_s != 0 &&
+        std::ranges::count(prediction.movements, site::MovementKind::start, &site::Movement::kind) >
+            0) {
+        settled =
+            wait_for_new_mirrors(live, prediction.before, std::chrono::seconds(consent.wait_s));
+    }
+    if (!settled) {
         return refuse(settled.error(), Exit::findings);
     }
     if (options.json) {

@@ -21,6 +21,7 @@ namespace {
 
 constexpr auto interval = std::chrono::seconds(1);
 constexpr auto one_look = std::chrono::seconds(60);
+constexpr auto to_be_promoted = std::chrono::seconds(60);
 /// A big VM's live migration.
 constexpr auto longest_journey = std::chrono::minutes(10);
 
@@ -87,6 +88,24 @@ Status wait_until_settled(cluster::Configuration& live, Milliseconds timeout) {
                             "do: {}",
                             std::chrono::duration_cast<std::chrono::seconds>(timeout).count(),
                             site::to_text(seen->movements.front())));
+        }
+        clock.pause(interval);
+    }
+}
+
+Status wait_for_new_mirrors(cluster::Configuration& live, const site::Xml& before,
+                            Milliseconds timeout) {
+    if (!live.acts()) {
+        return {};
+    }
+    const auto earlier = TRY(state_in(before));
+    SystemClock clock;
+    const auto deadline = Deadline::after(clock, std::min<Milliseconds>(timeout, to_be_promoted));
+    for (;;) {
+        const auto cib = TRY(live.read());
+        const auto now = TRY(state_in(cib));
+        if (!site::has_new_unpromoted_mirror(earlier, now) || deadline.passed(clock)) {
+            return wait_until_settled(live, timeout);
         }
         clock.pause(interval);
     }

@@ -24,6 +24,11 @@ wait_for_migrations(cluster::Configuration& live,
 /// Until Pacemaker would do nothing more. Error timeout, naming what is still to be done.
 Status wait_until_settled(cluster::Configuration& live, Milliseconds timeout);
 
+/// After wait_until_settled(): mirrors that did not run in the CIB BEFORE get a minute to be
+/// promoted, and what follows from that gets TIMEOUT.
+Status wait_for_new_mirrors(cluster::Configuration& live, const site::Xml& before,
+                            Milliseconds timeout);
+
 // What a change removes while it runs is stopped before it is removed.
 
 /// Stops what BEFORE has and AFTER has not, and waits until it is stopped: ten minutes, or as long

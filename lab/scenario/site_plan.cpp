@@ -29,7 +29,8 @@ SitePlan plan_from(const Json& topology) {
     SitePlan plan;
     for (const auto& [name, node] : topology.at("nodes").items()) {
         plan.node_names.push_back(name);
-        plan.nodes[name] = {node.at("site"), has_role(node, "storage"), has_role(node, "compute")};
+        plan.nodes[name] = {node.at("site"), has_role(node, "storage"), has_role(node, "compute"),
+                            node.value("remote", false)};
     }
     for (const auto& [name, lun] : topology.at("luns").items()) {
         SitePlan::Lun entry{lun.at("home"), {}, {}, false};

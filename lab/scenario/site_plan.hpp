@@ -15,6 +15,7 @@ struct SitePlan {
         std::string site;
         bool storage = false;
         bool compute = false;
+        bool remote = false;
     };
     struct Lun {
         std::string home;

@@ -69,7 +69,8 @@ std::string Stage::missing_counts(const std::vector<std::string>& guests, Millis
 
 std::string Stage::observer(const std::string& except, const std::string& site) {
     for (const std::string& node : plan_.node_names) {
-        if (node != except && (site.empty() || plan_.site_of(node) == site) &&
+        if (node != except && !plan_.nodes.at(node).remote &&
+            (site.empty() || plan_.site_of(node) == site) &&
             lab_.power_state(node).value_or("") == "on") {
             return node;
         }

@@ -63,6 +63,12 @@ EventResult guest_is_killed(Stage& stage) {
 EventResult maintained(Stage& stage) {
     Script script(stage);
     await_whole(script);
+    script.run("rz1-a",
+               "crm_resource -r vm_rot --meta -p is-managed -v false && "
+               "{ twinsite drain node rz1-c --yes >/tmp/said 2>&1; test $? != 0; } && "
+               "grep 'rz1-c still runs vm_rot' /tmp/said && twinsite undrain node rz1-c --yes "
+               "&& crm_resource -r vm_rot --meta -d is-managed",
+               seconds(120));
     type(script, "twinsite maintain --nodes rz1-c --reboot --yes");
     await_whole(script);
     script.run("rz1-a", "! stonith_admin --history rz1-c | grep -i 'succe'");

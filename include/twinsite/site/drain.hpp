@@ -48,6 +48,10 @@ std::vector<std::string> single_copies(const Topology& topology,
 /// Pacemaker migrates nothing from a node whose connection is to end.
 Xml with_disconnected(Xml cib, const ClusterState& state, const std::vector<std::string>& nodes);
 
+/// Why the cluster has not let go of a remote node among NODES, which are TOPOLOGY's; or "".
+std::string still_connected(const Topology& topology, const ClusterState& state,
+                            const std::vector<std::string>& nodes);
+
 /// The constraint ID, which keeps RESOURCE from every node.
 Xml ban_everywhere(const std::string& id, const std::string& resource);
 

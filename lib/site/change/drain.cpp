@@ -166,10 +166,14 @@ void take_back_constraints(Xml& cib, Xml& node) {
     }
 }
 
-bool runs_anything(const ClusterState& state, std::string_view node) {
-    return std::ranges::any_of(state.resources, [node](const auto& each) {
-        return std::ranges::count(each.second.running, node, &Instance::node) > 0;
-    });
+std::vector<std::string> running_on(const ClusterState& state, std::string_view node) {
+    std::vector<std::string> ids;
+    for (const auto& [id, resource] : state.resources) {
+        if (std::ranges::count(resource.running, node, &Instance::node) > 0) {
+            ids.push_back(id);
+        }
+    }
+    return ids;
 }
 
 } // namespace
@@ -240,7 +244,7 @@ Xml with_disconnected(Xml cib, const ClusterState& state, const std::vector<std:
     for (const std::string& name : nodes) {
         const Xml* node = entry_of(cib, name);
         if (node == nullptr || node->get("type") != "remote" || state.resource(name) == nullptr ||
-            runs_anything(state, name)) {
+            !running_on(state, name).empty()) {
             continue;
         }
         const std::string id = drain_id(*node) + "-connection";
@@ -250,6 +254,20 @@ Xml with_disconnected(Xml cib, const ClusterState& state, const std::vector<std:
         }
     }
     return cib;
+}
+
+std::string still_connected(const Topology& topology, const ClusterState& state,
+                            const std::vector<std::string>& nodes) {
+    for (const std::string& name : nodes) {
+        const ResourceState* connection = state.resource(name);
+        if (!topology.node(name)->remote || connection == nullptr || connection->running.empty()) {
+            continue;
+        }
+        const auto left = running_on(state, name);
+        return left.empty() ? fmt::format("Pacemaker does not stop the resource {}", name)
+                            : fmt::format("{} still runs {}", name, join(left, ", "));
+    }
+    return {};
 }
 
 std::string last_copy_on(const Topology& topology, const ClusterState& state,

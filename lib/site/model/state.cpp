@@ -1,3 +1,4 @@
+#include <twinsite/site/ids.hpp>
 #include <twinsite/site/state.hpp>
 
 #include <fmt/format.h>
@@ -45,6 +46,15 @@ std::string_view to_string(MovementKind kind) {
         return "fence";
     }
     return "start";
+}
+
+bool has_new_unpromoted_mirror(const ClusterState& before, const ClusterState& now) {
+    return std::ranges::any_of(now.resources, [&](const auto& entry) {
+        const auto& [id, resource] = entry;
+        const ResourceState* earlier = before.resource(id);
+        return id.starts_with(mirror_id("")) && !resource.running.empty() &&
+               resource.promoted_on().empty() && (earlier == nullptr || earlier->running.empty());
+    });
 }
 
 std::vector<Movement> migrating_vms(const std::vector<Movement>& movements) {

@@ -151,6 +151,18 @@ TEST_F(RemoteNode, is_disconnected_while_it_is_drained) {
     }
 }
 
+TEST_F(RemoteNode, is_not_drained_while_it_is_connected) {
+    ClusterState state;
+    state.resources["rz1-c"].running = {{"rz1-b"}};
+    state.resources["vm_rot"].running = {{"rz1-c"}};
+    const auto why = [&] { return still_connected(topology, state, {"rz1-b", "rz1-c"}); };
+    EXPECT_EQ(why(), "rz1-c still runs vm_rot");
+    state.resources["vm_rot"].running.clear();
+    EXPECT_EQ(why(), "Pacemaker does not stop the resource rz1-c");
+    state.resources["rz1-c"].running.clear();
+    EXPECT_EQ(why(), "");
+}
+
 TEST_F(RemoteNode, is_not_made_of_a_member_by_an_apply) {
     const Xml live = render_cib(topology);
     topology.nodes[1].remote = true;
