@@ -15,7 +15,7 @@ import timeline  # noqa: E402
 from twinsite_lab import cli, power, remote  # noqa: E402
 from twinsite_lab.layout import STATE, current  # noqa: E402
 
-GUESTS_OF_A_SITE, REST_S = 2, 60
+GUESTS_OF_A_SITE, REST_S, OBSERVER = 2, 60, "rz1-a"
 
 
 def topology(nodes, token_ms):
@@ -39,9 +39,18 @@ def corosync_said(pattern):
     return sum(len(re.findall(pattern, log.read_text(errors="replace"))) for log in logs)
 
 
+def corosync_steps(log, offset):
+    """Where the seconds until the new membership went, by a node's debug log."""
+    text = log.read_bytes()[offset:].decode(errors="replace")
+    steps = re.findall(r"^\w{3} \d\d ([\d:]{8}).*\[TOTEM ?\] (?:\S+:\d+ )?(entering \w+ state.*)", text, re.MULTILINE)
+    return "".join(f"\n  {at} {step}" for at, step in dict.fromkeys(steps))
+
+
 def lose(layout, guests, what, nodes):
     theirs = [guest for guest, host in guests.hosts.items() if host in nodes]
     offsets = {node.name: timeline.log_of(node).stat().st_size for node in layout.nodes.values()}
+    log = STATE / "node" / OBSERVER / "var/log/corosync/corosync.log"
+    offset = log.stat().st_size
     since = time.time()
     cli.in_parallel(lambda name: power.switch(layout.node(name), "off"), nodes)
     timeline.until(600, "its guests write again", lambda: all(guests.hosts[each] not in nodes and guests.counts(each) for each in theirs))
@@ -50,7 +59,8 @@ def lose(layout, guests, what, nodes):
     noticed = min(at for at, line in lines if "state is now lost" in line) - since
     fenced = {found[1]: at - since for at, line in lines if (found := re.search(r"Peer (\S+) was terminated", line))}
     print(f"{what}: noticed after {noticed:.1f} s, {len(fenced)} fenced after {max(fenced.values()):.1f} s, {len(theirs)} guests wrote "
-          f"again after {back:.1f} s; hosts fenced wrongly: {len(set(fenced) - set(nodes))}, I/O errors: {guests.errors}", flush=True)  # fmt: skip
+          f"again after {back:.1f} s; hosts fenced wrongly: {len(set(fenced) - set(nodes))}, I/O errors: {guests.errors}"
+          + corosync_steps(log, offset), flush=True)  # fmt: skip
 
 
 @contextlib.contextmanager
@@ -68,7 +78,7 @@ def lab(build, whole, *options):
 
 def many_nodes(build, nodes, token_ms):
     with lab(build, topology(nodes, token_ms)) as (layout, guests):
-        observer = layout.node("rz1-a")
+        observer = layout.node(OBSERVER)
         timeline.until(300, "all guests count", lambda: all(map(guests.counts, layout.vms)))
         in_force = remote.call(observer, "corosync-cmapctl runtime.config.totem.").stdout
         token, consensus = (re.search(rf"totem\.{name} .* = (\d+)", in_force)[1] for name in ("token", "consensus"))
@@ -78,6 +88,7 @@ def many_nodes(build, nodes, token_ms):
         time.sleep(REST_S)
         late, formed = (corosync_said(sign) - count for sign, count in zip(signs, before))
         print(f"{REST_S} s at rest: {late} late tokens, {formed} new memberships", flush=True)
+        remote.call(observer, "corosync-cmapctl -s logging.debug str on")
         host = guests.hosts["blau0"]
         lose(layout, guests, "a host is lost", [host])
         cli.wait_until_settled(observer, 300)
