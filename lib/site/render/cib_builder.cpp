@@ -72,8 +72,7 @@ Xml location(std::string_view id, std::string_view resource, std::string_view no
             {}};
 }
 
-Xml at_home(const Preference& home) {
-    const std::string id = fmt::format("{}home-{}", constraint_prefix, home.resource);
+Xml site_preference(const std::string& id, const Preference& home) {
     Xml constraint{"rsc_location", {{"id", id}, {"rsc", home.resource}}, {}};
     Xml& rule = constraint.add({"rule", {{"id", fmt::format("{}-rule", id)}}, {}});
     if (!home.role.empty()) {
@@ -87,6 +86,10 @@ Xml at_home(const Preference& home) {
                {"value", home.site}},
               {}});
     return constraint;
+}
+
+Xml at_home(const Preference& home) {
+    return site_preference(fmt::format("{}home-{}", constraint_prefix, home.resource), home);
 }
 
 } // namespace twinsite::site::cib

@@ -44,6 +44,8 @@ struct Preference {
     int score = 0;
 };
 
+/// The constraint ID, whose only child is its rule.
+Xml site_preference(const std::string& id, const Preference& home);
 Xml at_home(const Preference& home);
 /// HOME, but only in the hours of WINDOW ("22:00-05:00").
 Xml home_in_window(const Preference& home, std::string_view window);

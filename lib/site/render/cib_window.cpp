@@ -10,19 +10,9 @@ namespace twinsite::site::cib {
 
 Xml home_in_window(const Preference& home, std::string_view window) {
     const std::string id = fmt::format("{}window-{}", constraint_prefix, home.resource);
-    Xml constraint{"rsc_location", {{"id", id}, {"rsc", home.resource}}, {}};
-    Xml& rule = constraint.add({"rule", {{"id", fmt::format("{}-rule", id)}}, {}});
-    if (!home.role.empty()) {
-        rule.set("role", home.role);
-    }
-    rule.set("boolean-op", "and");
-    rule.set("score", std::to_string(home.score));
-    rule.add({"expression",
-              {{"id", fmt::format("{}-rule-expr", id)},
-               {"attribute", std::string(site_attribute)},
-               {"operation", "eq"},
-               {"value", home.site}},
-              {}});
+    Xml constraint = site_preference(id, home);
+    Xml& rule = constraint.children.front();
+    rule.attributes.emplace(rule.attributes.end() - 1, "boolean-op", "and"); // before the score
     Xml& times =
         rule.add({"rule", {{"id", fmt::format("{}-rule-rule", id)}, {"boolean-op", "or"}}, {}});
     std::size_t nth = 0;
