@@ -9,6 +9,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <bit>
 
 namespace twinsite::site {
 
@@ -16,15 +17,17 @@ namespace cib {
 
 namespace {
 
-/// Pacemaker probes every resource on every node at once, and starts a lost site's VMs at once.
-/// Its CIB evicts a controller that is 500 messages behind, which ends it (docs/admin/speed.md).
-bool can_flood_its_cib(const Topology& topology) {
-    constexpr std::size_t backlog = 500;
+/// Pacemaker probes every resource on every node at once, and writes each action's beginning and
+/// its end to the CIB, which tells its daemons of each.
+std::size_t messages_of_probing(const Topology& topology) {
     constexpr std::size_t resources_of_a_lun = 3;
     const std::size_t resources =
         topology.vms.size() + resources_of_a_lun * topology.luns.size() + topology.nodes.size();
-    return 2 * resources * topology.nodes.size() > backlog; // an action's beginning, and its end
+    return 2 * resources * topology.nodes.size();
 }
+
+/// A daemon that is so many messages behind is evicted, which ends it (docs/admin/speed.md).
+constexpr std::size_t default_ipc_limit = 500;
 
 } // namespace
 
@@ -33,6 +36,8 @@ void add_cluster_properties(const Topology& topology, Xml& crm_config) {
     const bool majority = topology.policy.isolation == Isolation::majority;
     const bool utilization = std::any_of(topology.vms.begin(), topology.vms.end(),
                                          [](const Vm& vm) { return vm.memory_mib > 0; });
+    const std::size_t messages = messages_of_probing(topology);
+    const bool large = messages > default_ipc_limit;
     add_pairs(
         crm_config, "cluster_property_set", "cib-bootstrap-options",
         {{"stonith-enabled", "true"},
@@ -59,7 +64,9 @@ void add_cluster_properties(const Topology& topology, Xml& crm_config) {
          // Guests make the load of their hosts: throttled by it, a cluster that has just lost a
          // host fences and recovers one action after the other (decision 0075).
          {"load-threshold", "1000%"},
-         {"batch-limit", can_flood_its_cib(topology) ? "64" : ""},
+         // The first holds the controller back; the fencer only listens, and needs the second.
+         {"batch-limit", large ? "64" : ""},
+         {"cluster-ipc-limit", large ? std::to_string(std::bit_ceil(messages)) : ""},
          // More migrations at once share one wire and finish no earlier.
          {"migration-limit", "2"}});
 }

@@ -434,6 +434,8 @@ TEST(RenderedCib, limits_actions_where_they_could_flood_the_controller) {
     }
     EXPECT_NE(to_text(render_cib(topology)).find(R"(name="batch-limit" value="64")"),
               std::string::npos);
+    EXPECT_THAT(to_text(render_cib(topology)),
+                HasSubstr(R"(name="cluster-ipc-limit" value="1024")"));
 }
 
 } // namespace
