@@ -234,6 +234,21 @@ Status await_settled(cluster::Configuration& live, const Consent& consent) {
                                : wait_until_settled(live, std::chrono::seconds(consent.wait_s));
 }
 
+namespace {
+
+Status await_outcome(cluster::Configuration& live, const Prediction& prediction,
+                     const Consent& consent) {
+    if (consent.wait_s == 0 || !live.acts() ||
+        std::ranges::count(prediction.movements, site::MovementKind::start,
+                           &site::Movement::kind) == 0) {
+        return await_settled(live, consent);
+    }
+    const auto before = TRY(state_in(prediction.before));
+    return wait_until_settled(live, std::chrono::seconds(consent.wait_s), before);
+}
+
+} // namespace
+
 Exit carry_out(const Options& options, cluster::Configuration& live, const Prediction& prediction,
                const Consent& consent, Json document) {
     document.update(to_json(prediction));
@@ -257,14 +272,7 @@ Exit carry_out(const Options& options, cluster::Configuration& live, const Predi
         }
     }
     // Without a change as well: a run that was interrupted may have made it.
-    Status settled = await_settled(live, consent);
-    if (settled && consent.wait_s != 0 &&
-        std::ranges::count(prediction.movements, site::MovementKind::start, &site::Movement::kind) >
-            0) {
-        settled =
-            wait_for_new_mirrors(live, prediction.before, std::chrono::seconds(consent.wait_s));
-    }
-    if (!settled) {
+    if (const auto settled = await_outcome(live, prediction, consent); !settled) {
         return refuse(settled.error(), Exit::findings);
     }
     if (options.json) {

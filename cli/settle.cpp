@@ -21,7 +21,6 @@ namespace {
 
 constexpr auto interval = std::chrono::seconds(1);
 constexpr auto one_look = std::chrono::seconds(60);
-constexpr auto to_be_promoted = std::chrono::seconds(60);
 /// A big VM's live migration.
 constexpr auto longest_journey = std::chrono::minutes(10);
 
@@ -35,6 +34,21 @@ Result<Look> look(cluster::Configuration& live, const Clock& clock) {
     process::SystemCommandRunner runner;
     auto movements = TRY(cluster::simulate(runner, cib, Deadline::after(clock, one_look)));
     return Look{std::move(cib), std::move(movements)};
+}
+
+/// "" when nothing is.
+Result<std::string> still_to_do(cluster::Configuration& live, const Clock& clock,
+                                const std::optional<site::ClusterState>& before) {
+    const auto seen = TRY(look(live, clock));
+    if (!seen.movements.empty()) {
+        return site::to_text(seen.movements.front());
+    }
+    if (!before) {
+        return std::string();
+    }
+    const auto now = TRY(state_in(seen.cib));
+    const std::string mirror = site::new_unpromoted_mirror(*before, now);
+    return mirror.empty() ? mirror : mirror + ": promote; \"twinsite status\" shows its copies";
 }
 
 } // namespace
@@ -69,16 +83,17 @@ wait_for_migrations(cluster::Configuration& live,
     }
 }
 
-Status wait_until_settled(cluster::Configuration& live, Milliseconds timeout) {
+Status wait_until_settled(cluster::Configuration& live, Milliseconds timeout,
+                          const std::optional<site::ClusterState>& before) {
     SystemClock clock;
     const auto deadline = Deadline::after(clock, timeout);
     for (;;) {
-        const auto seen = look(live, clock);
-        if (!seen) {
-            return fail(seen.error().in(
+        const auto next = still_to_do(live, clock, before);
+        if (!next) {
+            return fail(next.error().in(
                 "the change is made, but whether the cluster has carried it out is not known"));
         }
-        if (!live.acts() || seen->movements.empty()) {
+        if (!live.acts() || next->empty()) {
             return {};
         }
         if (deadline.passed(clock)) {
@@ -87,25 +102,7 @@ Status wait_until_settled(cluster::Configuration& live, Milliseconds timeout) {
                 fmt::format("the change is made, but after {} s the cluster has still to "
                             "do: {}",
                             std::chrono::duration_cast<std::chrono::seconds>(timeout).count(),
-                            site::to_text(seen->movements.front())));
-        }
-        clock.pause(interval);
-    }
-}
-
-Status wait_for_new_mirrors(cluster::Configuration& live, const site::Xml& before,
-                            Milliseconds timeout) {
-    if (!live.acts()) {
-        return {};
-    }
-    const auto earlier = TRY(state_in(before));
-    SystemClock clock;
-    const auto deadline = Deadline::after(clock, std::min<Milliseconds>(timeout, to_be_promoted));
-    for (;;) {
-        const auto cib = TRY(live.read());
-        const auto now = TRY(state_in(cib));
-        if (!site::has_new_unpromoted_mirror(earlier, now) || deadline.passed(clock)) {
-            return wait_until_settled(live, timeout);
+                            *next));
         }
         clock.pause(interval);
     }

@@ -6,6 +6,7 @@
 #include <twinsite/base/deadline.hpp>
 #include <twinsite/base/result.hpp>
 #include <twinsite/cluster/configuration.hpp>
+#include <twinsite/site/state.hpp>
 #include <twinsite/site/xml.hpp>
 
 #include <functional>
@@ -21,13 +22,10 @@ Result<std::optional<site::Xml>>
 wait_for_migrations(cluster::Configuration& live,
                     const std::function<void(const std::string&)>& tell);
 
-/// Until Pacemaker would do nothing more. Error timeout, naming what is still to be done.
-Status wait_until_settled(cluster::Configuration& live, Milliseconds timeout);
-
-/// After wait_until_settled(): mirrors that did not run in the CIB BEFORE get a minute to be
-/// promoted, and what follows from that gets TIMEOUT.
-Status wait_for_new_mirrors(cluster::Configuration& live, const site::Xml& before,
-                            Milliseconds timeout);
+/// Until Pacemaker would do nothing more and, with BEFORE, every mirror that has started since is
+/// promoted. Error timeout, naming what is still to be done.
+Status wait_until_settled(cluster::Configuration& live, Milliseconds timeout,
+                          const std::optional<site::ClusterState>& before = std::nullopt);
 
 // What a change removes while it runs is stopped before it is removed.
 

@@ -47,9 +47,9 @@ struct ClusterState {
     [[nodiscard]] const ResourceState* resource(std::string_view id) const;
 };
 
-/// Whether a mirror runs NOW, unpromoted, that ran nowhere BEFORE. Until its copies have their
-/// first scores, Pacemaker has nothing to do, although it is not done.
-bool has_new_unpromoted_mirror(const ClusterState& before, const ClusterState& now);
+/// The id of a mirror that runs NOW, unpromoted, and ran nowhere BEFORE; else "". Until its copies
+/// have their first scores, Pacemaker has nothing to do, although it is not done.
+std::string new_unpromoted_mirror(const ClusterState& before, const ClusterState& now);
 
 // What Pacemaker would do to one resource.
 

@@ -48,13 +48,15 @@ std::string_view to_string(MovementKind kind) {
     return "start";
 }
 
-bool has_new_unpromoted_mirror(const ClusterState& before, const ClusterState& now) {
-    return std::ranges::any_of(now.resources, [&](const auto& entry) {
-        const auto& [id, resource] = entry;
+std::string new_unpromoted_mirror(const ClusterState& before, const ClusterState& now) {
+    for (const auto& [id, resource] : now.resources) {
         const ResourceState* earlier = before.resource(id);
-        return id.starts_with(mirror_id("")) && !resource.running.empty() &&
-               resource.promoted_on().empty() && (earlier == nullptr || earlier->running.empty());
-    });
+        if (id.starts_with(mirror_id("")) && !resource.running.empty() &&
+            resource.promoted_on().empty() && (earlier == nullptr || earlier->running.empty())) {
+            return id;
+        }
+    }
+    return {};
 }
 
 std::vector<Movement> migrating_vms(const std::vector<Movement>& movements) {

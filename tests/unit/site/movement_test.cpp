@@ -104,12 +104,12 @@ TEST(NewMirror, is_waited_for_from_its_start_to_its_promotion) {
     ClusterState now;
     now.resources["vm_rot"].running = {{"rz1-b"}};
     now.resources["mirror_red"] = {};
-    EXPECT_FALSE(has_new_unpromoted_mirror(before, now));
+    EXPECT_EQ(new_unpromoted_mirror(before, now), "");
     now.resources["mirror_red"].running = {{"rz1-a"}, {"rz2-a"}};
-    EXPECT_TRUE(has_new_unpromoted_mirror(before, now));
-    EXPECT_FALSE(has_new_unpromoted_mirror(now, now)) << "the change has not started it";
+    EXPECT_EQ(new_unpromoted_mirror(before, now), "mirror_red");
+    EXPECT_EQ(new_unpromoted_mirror(now, now), "") << "the change has not started it";
     now.resources["mirror_red"].running.front().promoted = true;
-    EXPECT_FALSE(has_new_unpromoted_mirror(before, now));
+    EXPECT_EQ(new_unpromoted_mirror(before, now), "");
 }
 
 TEST(VmsDown, are_those_that_ran_and_end_up_nowhere) {
