@@ -1,5 +1,6 @@
 #include "twinsited/kernel_events.hpp"
 
+#include <twinsite/base/kernel_log.hpp>
 #include <twinsite/base/text.hpp>
 #include <twinsite/target/lio.hpp>
 
@@ -133,16 +134,9 @@ std::optional<Topic> troubled_mirror(std::string_view line) {
     return "drbd " + words[2].substr(name.size());
 }
 
-/// "PRIORITY,NUMBER,TIME,FLAGS;TEXT", the kernel's own with facility 0. Its sentences quote what
-/// users say, so they count from their first word on (mm/oom_kill.c, arch/x86/kernel/cpu/mce).
+/// The sentences are those of mm/oom_kill.c and arch/x86/kernel/cpu/mce.
 void KernelNews::take(std::string_view record) {
-    constexpr int last_of_the_kernel = 7;
-    const auto begin = record.find(';');
-    if (begin == std::string_view::npos ||
-        !parse_integer(record.substr(0, record.find(',')), 0, last_of_the_kernel)) {
-        return;
-    }
-    const std::string_view text = record.substr(begin + 1);
+    const std::string_view text = parse_kernel_record(record).value_or(KernelMessage{}).text;
     machine_checks_ +=
         text.starts_with("mce: [Hardware Error]: Machine check events logged") ? 1U : 0U;
     for (const std::string_view words :
@@ -161,21 +155,18 @@ bool KernelNews::has_killed(pid_t process) const {
     return std::ranges::count(killed_, process) > 0;
 }
 
-KernelLog::KernelLog()
-    : log_(::open("/dev/kmsg", O_RDONLY | O_NONBLOCK | O_CLOEXEC)) {
-    ::lseek(log_.get(), 0, SEEK_END);
+KernelLog::KernelLog() {
+    if (auto log = open_kernel_log()) {
+        log_ = *std::move(log);
+        ::lseek(log_.get(), 0, SEEK_END);
+    }
 }
 
 const KernelNews& KernelLog::read() {
-    std::array<char, 8192> record{};
-    for (int i = 0; i < most_at_once; ++i) {
-        const ssize_t size = ::read(log_.get(), record.data(), record.size());
-        if (size > 0) {
-            news_.take({record.data(), static_cast<std::size_t>(size)});
-        } else if (size == 0 || errno != EPIPE) { // EPIPE: records were overwritten meanwhile
-            break;
-        }
-    }
+    // A log that cannot be read has no news.
+    static_cast<void>(read_kernel_log(log_, most_at_once, [&](std::string_view record) {
+                          news_.take(record);
+                      }).has_value());
     return news_;
 }
 

@@ -1,16 +1,13 @@
 #include <twinsite/base/file.hpp>
-#include <twinsite/base/handle.hpp>
+#include <twinsite/base/kernel_log.hpp>
 #include <twinsite/base/text.hpp>
 #include <twinsite/block/errors.hpp>
 
-#include <fcntl.h>
 #include <fmt/format.h>
 #include <time.h>
-#include <unistd.h>
 
 #include <algorithm>
 #include <array>
-#include <cerrno>
 #include <chrono>
 #include <system_error>
 
@@ -18,16 +15,8 @@ namespace twinsite::block {
 
 namespace {
 
-/// A record never is longer (CONSOLE_EXT_LOG_MAX, kernel/printk/printk.c of 6.1).
-constexpr std::size_t longest_record = 8192;
 /// A log that grows faster than it is read.
 constexpr int most_records = 200'000;
-
-/// What the kernel itself says has facility 0 (Linux Documentation/ABI/testing/dev-kmsg).
-bool is_kernels(std::string_view priority) {
-    const auto number = parse_integer(priority, 0, INT32_MAX);
-    return number && *number / 8 == 0;
-}
 
 /// Takes WORDS from the front of TEXT. The kernel's other sentences quote what users and
 /// initiators say; so a sentence counts from its first word on, never from somewhere inside.
@@ -98,19 +87,11 @@ bool tells_error_of(std::string_view text, std::string_view name) {
 } // namespace
 
 void ErrorCount::take(std::string_view record) {
-    const auto head = record.find(';');
-    if (head == std::string_view::npos) {
+    const auto message = parse_kernel_record(record);
+    if (!message || message->at_us < since_) {
         return;
     }
-    const auto fields = split(record.substr(0, head), ",");
-    const auto at = fields.size() < 3 ? fail(ErrorKind::protocol, "no time")
-                                      : parse_integer(fields[2], 0, INT64_MAX);
-    if (!at || static_cast<std::uint64_t>(*at) < since_ || !is_kernels(fields[0])) {
-        return;
-    }
-    // What follows the first line are the record's keys.
-    const std::string_view body = record.substr(head + 1);
-    const std::string_view text = body.substr(0, body.find('\n'));
+    const std::string_view text = message->text;
     if (std::any_of(names_.begin(), names_.end(),
                     [&](const std::string& name) { return tells_error_of(text, name); })) {
         ++errors_.count;
@@ -119,27 +100,14 @@ void ErrorCount::take(std::string_view record) {
 }
 
 Result<DeviceErrors> recent_errors(std::span<const std::string> names, Milliseconds period) {
-    const FileDescriptor log(::open("/dev/kmsg", O_RDONLY | O_NONBLOCK | O_CLOEXEC));
-    if (!log.valid()) {
-        return fail(error_from_errno(errno, "/dev/kmsg"));
-    }
+    const auto log = TRY(open_kernel_log());
     timespec now{};
     ::clock_gettime(CLOCK_MONOTONIC, &now);
     const auto uptime = static_cast<std::uint64_t>(now.tv_sec) * 1'000'000 +
                         static_cast<std::uint64_t>(now.tv_nsec) / 1000;
     const auto length = static_cast<std::uint64_t>(period.count()) * 1000;
     ErrorCount counted(names, uptime > length ? uptime - length : 0);
-    std::array<char, longest_record> record{};
-    for (int i = 0; i < most_records; ++i) {
-        const ssize_t size = ::read(log.get(), record.data(), record.size());
-        if (size > 0) {
-            counted.take({record.data(), static_cast<std::size_t>(size)});
-        } else if (size == 0 || errno == EAGAIN) {
-            break;
-        } else if (errno != EPIPE && errno != EINTR) { // EPIPE: records were overwritten meanwhile
-            return fail(error_from_errno(errno, "/dev/kmsg"));
-        }
-    }
+    TRY(read_kernel_log(log, most_records, [&](std::string_view record) { counted.take(record); }));
     return counted.errors();
 }
 
