@@ -6,13 +6,17 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+
 namespace twinsite::site::cib {
 
 Xml home_in_window(const Preference& home, std::string_view window) {
     const std::string id = fmt::format("{}window-{}", constraint_prefix, home.resource);
     Xml constraint = site_preference(id, home);
     Xml& rule = constraint.children.front();
-    rule.attributes.emplace(rule.attributes.end() - 1, "boolean-op", "and"); // before the score
+    const auto score = std::ranges::find_if(rule.attributes,
+                                            [](const auto& each) { return each.first == "score"; });
+    rule.attributes.emplace(score, "boolean-op", "and");
     Xml& times =
         rule.add({"rule", {{"id", fmt::format("{}-rule-rule", id)}, {"boolean-op", "or"}}, {}});
     std::size_t nth = 0;
