@@ -20,7 +20,7 @@ find_package(fmt 9 REQUIRED)
 find_package(tl-expected REQUIRED)
 find_package(nlohmann_json 3.11 REQUIRED)
 
-foreach(folder base log xml process attrd daemon block quorum arbiter http witness config hypervisor target mirror network power
+foreach(folder base log xml initiator process attrd daemon block quorum arbiter http witness config hypervisor target mirror network power
         cluster site deploy backup)
   add_subdirectory(lib/${folder})
 endforeach()

@@ -7,9 +7,9 @@
 
 #include <twinsite/base/file.hpp>
 #include <twinsite/cluster/configuration.hpp>
-#include <twinsite/cluster/quorum.hpp>
 #include <twinsite/cluster/simulation.hpp>
 #include <twinsite/config/topology_file.hpp>
+#include <twinsite/quorum/votes.hpp>
 #include <twinsite/site/capacity.hpp>
 #include <twinsite/site/check.hpp>
 #include <twinsite/site/check_domain.hpp>
@@ -99,7 +99,7 @@ Result<Findings> check_cluster(const site::Topology& topology) {
     const auto live = TRY(look_at_cluster());
     // From a machine without Corosync there is nothing to be said of it.
     std::optional<site::Quorum> quorum;
-    if (auto asked = cluster::read_quorum()) {
+    if (auto asked = quorum::read_quorum()) {
         quorum = *std::move(asked);
     }
     auto findings = site::check_waiting(topology, live.state, quorum);

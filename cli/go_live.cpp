@@ -6,10 +6,10 @@
 #include <twinsite/arbiter/client.hpp>
 #include <twinsite/base/deadline.hpp>
 #include <twinsite/base/text.hpp>
-#include <twinsite/cluster/quorum.hpp>
 #include <twinsite/mirror/accepted_loss.hpp>
 #include <twinsite/mirror/contact.hpp>
 #include <twinsite/process/command.hpp>
+#include <twinsite/quorum/votes.hpp>
 #include <twinsite/site/check.hpp>
 #include <twinsite/site/go_live.hpp>
 
@@ -128,12 +128,12 @@ private:
 /// Corosync is told, and asked until it has kept the quorum for two seconds.
 Status take_quorum(unsigned votes) {
     constexpr int steady = 4;
-    TRY(cluster::expect_votes(votes));
+    TRY(quorum::expect_votes(votes));
     SystemClock clock;
     int quorate = 0;
     const bool kept =
         poll_until(clock, Deadline::after(clock, std::chrono::seconds(20)), Milliseconds(500), [&] {
-            const auto quorum = cluster::read_quorum();
+            const auto quorum = quorum::read_quorum();
             quorate = quorum && quorum->quorate ? quorate + 1 : 0;
             return quorate >= steady;
         });
@@ -226,7 +226,7 @@ Exit run_go_live(const Options& options, const GoLiveOptions& go_live) {
         return report(options, live.error(), Exit::cluster);
     }
     std::optional<site::Quorum> quorum;
-    if (auto asked = cluster::read_quorum()) {
+    if (auto asked = quorum::read_quorum()) {
         quorum = *std::move(asked);
     }
     const auto plan =

@@ -6,9 +6,9 @@
 #include <twinsite/arbiter/client.hpp>
 #include <twinsite/base/deadline.hpp>
 #include <twinsite/base/text.hpp>
-#include <twinsite/cluster/quorum.hpp>
 #include <twinsite/cluster/simulation.hpp>
 #include <twinsite/process/command.hpp>
+#include <twinsite/quorum/votes.hpp>
 #include <twinsite/site/change.hpp>
 #include <twinsite/site/check.hpp>
 #include <twinsite/site/render.hpp>
@@ -63,7 +63,7 @@ Result<Prediction> ask_pacemaker(site::Xml before, site::Xml after, bool nodes_a
 /// BEFORE, which LIVE has, as it is when TOPOLOGY is applied.
 Result<site::Xml> with_topology(const cluster::Configuration& live, const site::Xml& before,
                                 const site::Topology& topology) {
-    const auto quorum = live.acts() ? cluster::read_quorum() : fail(ErrorKind::unreachable, "");
+    const auto quorum = live.acts() ? quorum::read_quorum() : fail(ErrorKind::unreachable, "");
     return site::merge_cib(
         before,
         site::render_cib(quorum ? site::with_times_in_force(topology, quorum->options) : topology));

@@ -6,7 +6,7 @@
 
 #include <twinsite/base/deadline.hpp>
 #include <twinsite/base/file.hpp>
-#include <twinsite/cluster/quorum.hpp>
+#include <twinsite/quorum/votes.hpp>
 #include <twinsite/site/check.hpp>
 #include <twinsite/site/check_live.hpp>
 #include <twinsite/site/site_map.hpp>
@@ -93,7 +93,7 @@ Result<Picture> take_picture(const Options& options, const StatusOptions& how,
                              const site::Topology& topology) {
     auto live = TRY(look_at_cluster());
     Picture picture;
-    if (auto quorum = cluster::read_quorum()) {
+    if (auto quorum = quorum::read_quorum()) {
         picture.quorum = *std::move(quorum);
     }
     picture.findings = site::check_waiting(topology, live.state, picture.quorum);

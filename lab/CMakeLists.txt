@@ -2,7 +2,6 @@
 find_package(nlohmann_json 3.11 REQUIRED)
 find_package(CLI11 REQUIRED)
 find_package(Threads REQUIRED)
-find_package(LibXml2 REQUIRED)
 
 if(TWINSITE_INSTALL_LAB)
   set(lab_folder ${CMAKE_INSTALL_FULL_DATADIR}/twinsite-lab)

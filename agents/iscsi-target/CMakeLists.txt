@@ -18,4 +18,4 @@ twinsite_program(
   OUTPUT iscsi-login-check
   DESTINATION ${CMAKE_INSTALL_LIBEXECDIR}/twinsite
   SOURCES login_check.cpp
-  LINK twinsite_initiator twinsite_process)
+  LINK twinsite_process twinsite_target)

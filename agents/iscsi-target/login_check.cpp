@@ -1,5 +1,5 @@
-// iscsi-login-check: what monitor at depth 10 runs for each LUN. A program of its own, so that the
-// agent does not load libiscsi for every monitor. The request comes through stdin.
+// iscsi-login-check: what monitor at depth 10 runs for each LUN. A program of its own, so that what
+// talks to a portal has no privileges (decision 0062). The request comes through stdin.
 #include <twinsite/process/privileges.hpp>
 #include <twinsite/target/login_check.hpp>
 

@@ -1,4 +1,4 @@
 twinsite_library(lab_scenario
   SOURCES acknowledged_writes.cpp arbitrated_events.cpp cluster_view.cpp events.cpp lab_control.cpp recorder.cpp script.cpp site_plan.cpp sites.cpp stage.cpp
-  LINK twinsite_base twinsite_process Threads::Threads
-  PRIVATE LibXml2::LibXml2 nlohmann_json::nlohmann_json)
+  LINK twinsite_base twinsite_process twinsite_xml Threads::Threads
+  PRIVATE nlohmann_json::nlohmann_json)

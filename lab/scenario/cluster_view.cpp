@@ -1,48 +1,36 @@
 #include "lab/scenario/cluster_view.hpp"
 
-#include <twinsite/base/handle.hpp>
 #include <twinsite/base/text.hpp>
+#include <twinsite/xml/document.hpp>
 
 #include <fmt/chrono.h>
 #include <fmt/format.h>
-#include <libxml/parser.h>
-#include <libxml/xpath.h>
 
 #include <algorithm>
 #include <cstring>
 #include <ctime>
-#include <functional>
 
 namespace twinsite::lab {
 
 namespace {
 
-using Document = CHandle<xmlDoc, xmlFreeDoc>;
-using Context = CHandle<xmlXPathContext, xmlXPathFreeContext>;
-using Matches = CHandle<xmlXPathObject, xmlXPathFreeObject>;
-
-const xmlChar* xml(const char* text) {
-    return reinterpret_cast<const xmlChar*>(text);
-}
-
-std::string attribute(xmlNode* node, const char* name) {
-    xmlChar* value = xmlGetProp(node, xml(name));
-    if (value == nullptr) {
-        return {};
-    }
-    std::string text(reinterpret_cast<const char*>(value));
-    xmlFree(value);
-    return text;
-}
-
-void for_each(xmlXPathContext* context, const char* path,
-              const std::function<void(xmlNode*)>& visit) {
-    const Matches matches(xmlXPathEvalExpression(xml(path), context));
-    if (!matches || matches->nodesetval == nullptr) {
-        return;
-    }
-    for (int i = 0; i < matches->nodesetval->nodeNr; ++i) {
-        visit(matches->nodesetval->nodeTab[i]);
+/// Also those in groups and clones.
+void take_resources(ClusterView& view, const xml::Element& parent) {
+    for (const xml::Element& each : parent.children()) {
+        if (!each.is("resource")) {
+            take_resources(view, each);
+            continue;
+        }
+        if (each.attribute("active") != "true") {
+            continue;
+        }
+        const std::string role = each.attribute("role");
+        for (const xml::Element& node : each.children("node")) {
+            view.running[each.attribute("id")] = node.attribute("name");
+            if (role == "Promoted" || role == "Master") {
+                view.promoted[each.attribute("id")] = node.attribute("name");
+            }
+        }
     }
 }
 
@@ -75,38 +63,30 @@ std::string ClusterView::where(std::string_view resource) const {
 }
 
 Result<ClusterView> parse_crm_mon(std::string_view text) {
-    const Document document(
-        xmlReadMemory(text.data(), static_cast<int>(text.size()), "crm_mon", nullptr,
-                      XML_PARSE_NONET | XML_PARSE_NOERROR | XML_PARSE_NOWARNING));
+    const auto document = xml::parse(text);
     if (!document) {
         return fail(ErrorKind::protocol, "crm_mon printed no XML");
     }
-    const Context context(xmlXPathNewContext(document.get()));
+    const xml::Element top = xml::root_of(*document);
     ClusterView view;
-    for_each(context.get(), "/*/summary/current_dc",
-             [&](xmlNode* node) { view.quorate = attribute(node, "with_quorum") == "true"; });
-    for_each(context.get(), "/*/nodes/node", [&](xmlNode* node) {
-        view.nodes[attribute(node, "name")] = {attribute(node, "online") == "true",
-                                               attribute(node, "unclean") == "true",
-                                               attribute(node, "standby") == "true"};
-    });
-    for_each(context.get(), "/*/resources//resource[@active='true']/node", [&](xmlNode* node) {
-        const std::string resource = attribute(node->parent, "id");
-        view.running[resource] = attribute(node, "name");
-        const std::string role = attribute(node->parent, "role");
-        if (role == "Promoted" || role == "Master") {
-            view.promoted[resource] = attribute(node, "name");
+    view.quorate = top.child("summary").child("current_dc").attribute("with_quorum") == "true";
+    for (const xml::Element& node : top.child("nodes").children("node")) {
+        view.nodes[node.attribute("name")] = {node.attribute("online") == "true",
+                                              node.attribute("unclean") == "true",
+                                              node.attribute("standby") == "true"};
+    }
+    take_resources(view, top.child("resources"));
+    for (const xml::Element& failure : top.child("failures").children("failure")) {
+        view.failures.push_back(
+            fmt::format("{} on {}: {} {}", failure.attribute("op_key"), failure.attribute("node"),
+                        failure.attribute("exitstatus"), failure.attribute("exitreason")));
+    }
+    for (const xml::Element& event : top.child("fence_history").children("fence_event")) {
+        if (event.attribute("status") == "success") {
+            std::string& last = view.fenced[event.attribute("target")];
+            last = std::max(last, utc(event.attribute("completed")));
         }
-    });
-    for_each(context.get(), "/*/failures/failure", [&](xmlNode* node) {
-        view.failures.push_back(fmt::format("{} on {}: {} {}", attribute(node, "op_key"),
-                                            attribute(node, "node"), attribute(node, "exitstatus"),
-                                            attribute(node, "exitreason")));
-    });
-    for_each(context.get(), "/*/fence_history/fence_event[@status='success']", [&](xmlNode* node) {
-        std::string& last = view.fenced[attribute(node, "target")];
-        last = std::max(last, utc(attribute(node, "completed")));
-    });
+    }
     return view;
 }
 

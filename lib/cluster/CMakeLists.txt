@@ -1,13 +1,9 @@
 pkg_check_modules(pacemaker_cib REQUIRED IMPORTED_TARGET pacemaker-cib)
-pkg_check_modules(cmap REQUIRED IMPORTED_TARGET libcmap)
-pkg_check_modules(corosync_common REQUIRED IMPORTED_TARGET libcorosync_common)
-pkg_check_modules(votequorum REQUIRED IMPORTED_TARGET libvotequorum)
 pkg_check_modules(libxml2 REQUIRED IMPORTED_TARGET libxml-2.0)
-twinsite_library(cluster SOURCES configuration.cpp quorum.cpp scheduler.cpp simulation.cpp state.cpp
+twinsite_library(cluster SOURCES configuration.cpp scheduler.cpp simulation.cpp state.cpp
                                  xml_bridge.cpp
-                 LINK twinsite_base twinsite_process twinsite_site
-                 PRIVATE PkgConfig::pacemaker_cib PkgConfig::libxml2 PkgConfig::cmap PkgConfig::votequorum
-                         PkgConfig::corosync_common)
+                 LINK twinsite_base twinsite_process twinsite_site twinsite_xml
+                 PRIVATE PkgConfig::pacemaker_cib PkgConfig::libxml2)
 # Apart, so that the command does not load the executor's library.
 pkg_check_modules(pacemaker_lrmd REQUIRED IMPORTED_TARGET pacemaker-lrmd glib-2.0)
 twinsite_library(executor SOURCES executor.cpp LINK twinsite_base

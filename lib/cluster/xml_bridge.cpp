@@ -5,8 +5,6 @@
 
 #include <libxml/parser.h>
 
-#include <limits>
-
 namespace twinsite::cluster {
 
 namespace {
@@ -15,18 +13,13 @@ std::string text_of(const xmlChar* text) {
     return text == nullptr ? std::string{} : std::string(reinterpret_cast<const char*>(text));
 }
 
-Result<XmlDocument> parse(std::string_view text) {
-    if (text.size() > static_cast<std::size_t>(std::numeric_limits<int>::max())) {
-        return fail(ErrorKind::invalid_config, "the XML is too large");
-    }
-    // What it finds too large it would tell the user, whatever its options say.
+/// Of any size: a CIB grows with its cluster.
+Result<xml::Document> parse(std::string_view text) {
+    // What libxml2 finds too large it would tell the user, whatever its options say.
     xmlSetStructuredErrorFunc(nullptr, [](void* /*context*/, auto* /*error*/) {});
-    // No network, no external entities; libxml2's own limits against entity bombs stay on.
-    XmlDocument document(xmlReadMemory(text.data(), static_cast<int>(text.size()), nullptr, nullptr,
-                                       XML_PARSE_NONET | XML_PARSE_NOERROR | XML_PARSE_NOWARNING |
-                                           XML_PARSE_NOBLANKS));
-    if (!document || xmlDocGetRootElement(document.get()) == nullptr) {
-        return fail(ErrorKind::invalid_config, "this is no well-formed XML");
+    auto document = xml::parse(text, text.size());
+    if (!document) {
+        return fail(document.error().in("this is no well-formed XML"));
     }
     return document;
 }
@@ -60,7 +53,7 @@ site::Xml from_tree(const xmlNode* tree) {
     return xml;
 }
 
-Result<XmlDocument> to_document(const site::Xml& xml) {
+Result<xml::Document> to_document(const site::Xml& xml) {
     auto document = parse(site::to_text(xml));
     if (!document) {
         return fail(ErrorKind::internal, "the configuration could not be turned into XML");

@@ -1,18 +1,16 @@
 // Between libxml2's trees and Xml values.
 #pragma once
 
-#include <twinsite/base/handle.hpp>
 #include <twinsite/base/result.hpp>
 #include <twinsite/site/xml.hpp>
+#include <twinsite/xml/document.hpp>
 
 #include <libxml/tree.h>
 
 namespace twinsite::cluster {
 
-using XmlDocument = CHandle<xmlDoc, xmlFreeDoc>;
-
 site::Xml from_tree(const xmlNode* tree);
 /// It has a root. Error internal when libxml2 cannot.
-Result<XmlDocument> to_document(const site::Xml& xml);
+Result<xml::Document> to_document(const site::Xml& xml);
 
 } // namespace twinsite::cluster

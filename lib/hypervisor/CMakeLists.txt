@@ -1,14 +1,11 @@
 pkg_check_modules(libvirt REQUIRED IMPORTED_TARGET libvirt)
-pkg_check_modules(libiscsi REQUIRED IMPORTED_TARGET libiscsi)
 find_package(nlohmann_json REQUIRED)
 find_package(Threads REQUIRED)
 
 twinsite_library(
   hypervisor
-  SOURCES definition.cpp disk_drift.cpp domain.cpp guest_process.cpp iscsi_login.cpp libvirt.cpp
+  SOURCES definition.cpp disk_drift.cpp domain.cpp guest_process.cpp libvirt.cpp
           libvirt_connection.cpp libvirt_events.cpp libvirt_guest_agent.cpp libvirt_launch.cpp libvirt_maintenance.cpp libvirt_migration.cpp libvirt_state.cpp libvirt_target.cpp outgoing_connections.cpp overlay_search.cpp process_folder.cpp
           resource_mark.cpp status_files.cpp storage_probe.cpp tcp_connect.cpp trial_domain.cpp
-  LINK twinsite_base twinsite_xml Threads::Threads
+  LINK twinsite_base twinsite_initiator twinsite_xml Threads::Threads
   PRIVATE PkgConfig::libvirt nlohmann_json::nlohmann_json ${CMAKE_DL_LIBS})
-# libiscsi is loaded when a disk is probed, so only its header is needed here.
-target_include_directories(twinsite_hypervisor SYSTEM PRIVATE ${libiscsi_INCLUDE_DIRS})

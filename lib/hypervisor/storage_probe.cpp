@@ -1,10 +1,10 @@
-#include "lib/hypervisor/iscsi_login.hpp"
 #include "lib/hypervisor/outgoing_connections.hpp"
 #include "lib/hypervisor/tcp_connect.hpp"
 
 #include <twinsite/base/bounded.hpp>
 #include <twinsite/base/text.hpp>
 #include <twinsite/hypervisor/storage_probe.hpp>
+#include <twinsite/initiator/session.hpp>
 
 #include <fcntl.h>
 #include <fmt/format.h>
@@ -60,18 +60,27 @@ Status probe_path(const Clock& clock, const Disk& disk, const Deadline& deadline
     });
 }
 
-Result<IscsiLun> lun_of(const Definition& definition, const Disk& disk, const Host& host) {
+/// As the guest will. Success without looking when libiscsi is not installed.
+Status log_in(const Definition& definition, const Disk& disk, const Host& host, Clock& clock,
+              const Deadline& deadline) {
     const auto slash = disk.source.rfind('/');
     const std::string number = slash == std::string::npos ? "0" : disk.source.substr(slash + 1);
     const auto lun = parse_integer(number, 0, UINT16_MAX);
     if (!lun) {
         return fail(lun.error().in("LUN of " + disk.target));
     }
-    return IscsiLun{.portal = host,
-                    .target = disk.source.substr(0, slash),
-                    .lun = static_cast<int>(*lun),
-                    .initiator = disk.initiator.empty() ? usual_initiator(definition.identity)
-                                                        : disk.initiator};
+    const bool v6 = host.name.find(':') != std::string::npos;
+    const initiator::Login login{
+        .portal = fmt::format("{}{}{}:{}", v6 ? "[" : "", host.name, v6 ? "]" : "", host.port),
+        .target = disk.source.substr(0, slash),
+        .lun = static_cast<int>(*lun),
+        .initiator =
+            disk.initiator.empty() ? usual_initiator(definition.identity) : disk.initiator};
+    const auto session = initiator::Session::open(login, clock, deadline);
+    if (session || session.error().kind == ErrorKind::not_installed) {
+        return {};
+    }
+    return fail(session.error().in(fmt::format("{}/{}", login.target, login.lun)));
 }
 
 } // namespace
@@ -92,8 +101,7 @@ Status SystemStorageProbe::probe(const Definition& definition, const Disk& disk,
         }
         last = connect_to_any(host, ports, clock_, share);
         if (last && disk.kind == DiskKind::iscsi && !disk.authenticated) {
-            const auto lun = lun_of(definition, disk, host);
-            last = lun ? log_in(*lun, clock_, share) : Status(fail(lun.error()));
+            last = log_in(definition, disk, host, clock_, share);
         }
         if (last) {
             return {};

@@ -5,6 +5,7 @@ twinsite_library(
           config_tree.cpp
           exported.cpp
           identity.cpp
+          login_check.cpp
           login_request.cpp
           specification.cpp
           lio/build_plan.cpp
@@ -21,13 +22,5 @@ twinsite_library(
           tgt/socket.cpp
           tgt/tgt.cpp
           tgt/wire.cpp
-  LINK twinsite_base twinsite_block twinsite_log twinsite_process
+  LINK twinsite_base twinsite_block twinsite_initiator twinsite_log twinsite_process
   PRIVATE PkgConfig::uuid)
-
-# Apart, because only the program that logs in pays for libiscsi.
-pkg_check_modules(libiscsi REQUIRED IMPORTED_TARGET libiscsi)
-twinsite_library(
-  initiator
-  SOURCES initiator/login_check.cpp
-  LINK twinsite_target
-  PRIVATE PkgConfig::libiscsi)

@@ -7,15 +7,13 @@
 #include <libxml/parserInternals.h>
 #include <libxml/tree.h>
 
+#include <algorithm>
 #include <climits>
 #include <utility>
 
 namespace twinsite::xml {
 
 namespace {
-
-/// libvirt takes 4 MiB of a domain, and crm_mon prints a few hundred bytes for each resource.
-constexpr std::size_t text_limit = 16UL * 1024UL * 1024UL;
 
 using ParserContext = CHandle<xmlParserCtxt, xmlFreeParserCtxt>;
 using XmlText = CHandle<xmlChar, [](xmlChar* text) { xmlFree(text); }>;
@@ -38,11 +36,12 @@ std::string reason_of(xmlParserCtxt& parser) {
                : fmt::format("line {}: {}", error->line, printable(trim(error->message)));
 }
 
-Result<Document> parse(std::string_view text, int options) {
+Result<Document> parse_with(int options, std::string_view text, std::size_t limit) {
     if (trim(text).empty()) {
         return fail(ErrorKind::invalid_config, "the XML is empty");
     }
-    if (text.size() > text_limit || text.find('\0') != std::string_view::npos) {
+    if (text.size() > std::min<std::size_t>(limit, INT_MAX) ||
+        text.find('\0') != std::string_view::npos) {
         return fail(ErrorKind::invalid_config, "this is no XML: too large, or binary");
     }
     const ParserContext parser(xmlNewParserCtxt());
@@ -74,12 +73,12 @@ void FreeDocument::operator()(xmlDoc* document) const {
     xmlFreeDoc(document);
 }
 
-Result<Document> parse(std::string_view text) {
-    return parse(text, 0);
+Result<Document> parse(std::string_view text, std::size_t limit) {
+    return parse_with(0, text, limit);
 }
 
 Result<Document> parse_fragment(std::string_view text) {
-    return parse(text, XML_PARSE_RECOVER);
+    return parse_with(XML_PARSE_RECOVER, text, usual_limit);
 }
 
 bool Element::is(std::string_view name) const {

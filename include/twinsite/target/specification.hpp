@@ -2,6 +2,7 @@
 #pragma once
 
 #include <twinsite/base/result.hpp>
+#include <twinsite/initiator/session.hpp>
 
 #include <cstdint>
 #include <map>
@@ -26,14 +27,7 @@ struct Portal {
     friend auto operator<=>(const Portal&, const Portal&) = default;
 };
 
-/// CHAP (RFC 7143, 12.1). The password appears in no message.
-struct Credentials {
-    std::string user;
-    std::string password;
-
-    [[nodiscard]] bool empty() const { return user.empty(); }
-    friend bool operator==(const Credentials&, const Credentials&) = default;
-};
+using initiator::Credentials;
 
 /// What an initiator sees of a LUN besides its blocks; the same on every node.
 struct Identity {

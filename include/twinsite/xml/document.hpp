@@ -18,9 +18,12 @@ struct FreeDocument {
 };
 using Document = std::unique_ptr<_xmlDoc, FreeDocument>;
 
-/// No network, no document type, no entities but the five of XML, libxml2's own depth limit, 16 MiB
-/// at most. Errors: invalid_config, with the line.
-Result<Document> parse(std::string_view text);
+/// Bytes. libvirt takes 4 MiB of a domain, and crm_mon prints a few hundred for each resource.
+inline constexpr std::size_t usual_limit = 16UL * 1024UL * 1024UL;
+
+/// No network, no document type, no entities but the five of XML, libxml2's own depth limit, LIMIT
+/// bytes at most. Errors: invalid_config, with the line.
+Result<Document> parse(std::string_view text, std::size_t limit = usual_limit);
 /// The same of XML that is broken: as much as could be read.
 Result<Document> parse_fragment(std::string_view text);
 

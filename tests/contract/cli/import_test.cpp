@@ -364,7 +364,7 @@ TEST_F(Import, bad_input_is_a_sentence_and_exit_2) {
         {hand_written_with("id=\"ip_web\"", "id=\"ip_files\""), "the id \"ip_files\" twice"},
         {hand_written_with("id=\"ip_web\" ", ""), "a <primitive> without an id"},
         {"<!DOCTYPE cib [<!ENTITY x SYSTEM \"file:///etc/passwd\">]><cib>&x;</cib>",
-         "no configuration"},
+         "<!DOCTYPE>) is not allowed"},
     };
     for (const auto& [text, sentence] : cases) {
         const auto run = import_text(text);

@@ -1,6 +1,6 @@
 #include <twinsite/base/handle.hpp>
 #include <twinsite/base/text.hpp>
-#include <twinsite/cluster/quorum.hpp>
+#include <twinsite/quorum/votes.hpp>
 
 #include <corosync/cmap.h>
 #include <corosync/votequorum.h>
@@ -8,7 +8,7 @@
 
 #include <array>
 
-namespace twinsite::cluster {
+namespace twinsite::quorum {
 
 namespace {
 
@@ -32,8 +32,8 @@ Result<std::uint32_t> own_node_id() {
 }
 
 /// The "stats" map says of each node and link whether it is connected; OWN_ID is no peer.
-std::vector<Link> read_links(std::uint32_t own_id) {
-    std::vector<Link> links;
+std::vector<site::Link> read_links(std::uint32_t own_id) {
+    std::vector<site::Link> links;
     cmap_handle_t handle = 0;
     if (cmap_initialize_map(&handle, CMAP_MAP_STATS) != CS_OK) {
         return links;
@@ -116,8 +116,8 @@ site::CorosyncOptions options_of(const votequorum_info& info) {
 }
 
 /// Members tell each other their flags (exec/votequorum.c, NODE_FLAGS_QDEVICE_*).
-std::vector<Voter> read_voters(votequorum_handle_t handle) {
-    std::vector<Voter> voters;
+std::vector<site::Voter> read_voters(votequorum_handle_t handle) {
+    std::vector<site::Voter> voters;
     for (const std::uint32_t id : listed_node_ids()) {
         votequorum_info info{};
         if (votequorum_getinfo(handle, id, &info) == CS_OK &&
@@ -132,7 +132,7 @@ std::vector<Voter> read_voters(votequorum_handle_t handle) {
 
 } // namespace
 
-Result<Quorum> read_quorum() {
+Result<site::Quorum> read_quorum() {
     votequorum_handle_t handle = 0;
     if (const cs_error_t code = votequorum_initialize(&handle, nullptr); code != CS_OK) {
         return fail(corosync_error(code, "corosync's quorum service does not answer"));
@@ -143,7 +143,7 @@ Result<Quorum> read_quorum() {
     if (const cs_error_t code = votequorum_getinfo(handle, own_id, &info); code != CS_OK) {
         return fail(corosync_error(code, "corosync's quorum service does not answer"));
     }
-    Quorum quorum;
+    site::Quorum quorum;
     quorum.quorate = (info.flags & VOTEQUORUM_INFO_QUORATE) != 0;
     quorum.expected_votes = info.highest_expected;
     quorum.total_votes = info.total_votes;
@@ -180,4 +180,4 @@ Status expect_votes(unsigned votes) {
     return {};
 }
 
-} // namespace twinsite::cluster
+} // namespace twinsite::quorum
