@@ -104,8 +104,7 @@ TEST_F(MirrorActions, a_start_that_fails_leaves_alone_what_was_up_before) {
 /// As ZFS' volumes while a node boots. Else the LUN is without a second copy until the failure is
 /// forgotten.
 TEST_F(MirrorActions, a_start_waits_for_a_disk_that_is_not_there_yet) {
-    const Status missing =
-        fail(ErrorKind::unreachable, "open(/dev/zvol/a/red) failed: No such file");
+    Status missing = fail(ErrorKind::unreachable, "open(/dev/zvol/a/red) failed: No such file");
     drbd.on_bring_up = [&] { return elapsed() < Milliseconds(5000) ? missing : Status(); };
     EXPECT_EQ(agent().start().code, ExitCode::success);
     EXPECT_LT(elapsed(), Milliseconds(7000));
