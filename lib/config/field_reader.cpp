@@ -16,7 +16,7 @@ void FieldReader::value(std::string_view key, std::string& text, const site::Fie
     } else {
         text = object_.string(key, text);
     }
-    require(problems_, object_.at(key), text, field.form);
+    require(findings_, object_.at(key), text, field.form);
 }
 
 void FieldReader::value(std::string_view key, std::int64_t& number, const site::Field& field) {
@@ -39,7 +39,7 @@ void FieldReader::value(std::string_view key, std::vector<std::string>& texts,
     }
     texts = object_.strings(key);
     for (std::size_t i = 0; i < texts.size(); ++i) {
-        require(problems_, below(object_.at(key), i), texts[i], field.form);
+        require(findings_, below(object_.at(key), i), texts[i], field.form);
     }
 }
 
@@ -50,12 +50,12 @@ void FieldReader::value(std::string_view key, site::Sites sites, const site::Fie
     }
     for (const Json& json : object->items) {
         const std::string path = below(object_.at(key), json.name);
-        require(problems_, path, json.name.empty() ? "\"\"" : json.name, site::Form::name);
-        ObjectReader(json, path, problems_).finish();
+        require(findings_, path, json.name.empty() ? "\"\"" : json.name, site::Form::name);
+        ObjectReader(json, path, findings_).finish();
         sites.names.push_back(json.name);
     }
     if (sites.names.size() != 2) {
-        problems_.add("schema-invalid", object_.at(key),
+        findings_.add("schema-invalid", object_.at(key),
                       fmt::format("two sites are needed, not {}", sites.names.size()),
                       "Name exactly two sites; a third vote is the \"witness\".");
     }
@@ -69,13 +69,13 @@ void FieldReader::value(std::string_view key, site::Roles roles, const site::Fie
         } else if (words[i] == "compute") {
             roles.node.compute = true;
         } else {
-            problems_.add("schema-invalid", below(object_.at(key), i),
+            findings_.add("schema-invalid", below(object_.at(key), i),
                           fmt::format("\"{}\" is no role", words[i]),
                           "Use \"storage\", \"compute\" or both.");
         }
     }
     if (!object_.has(key)) {
-        problems_.add("schema-invalid", object_.path(), "\"roles\" is missing",
+        findings_.add("schema-invalid", object_.path(), "\"roles\" is missing",
                       "Add \"roles\": [\"storage\", \"compute\"] or one of them.");
     }
 }
@@ -88,15 +88,15 @@ void FieldReader::list(std::string_view key, site::PowerOf of, const site::Field
         const bool is_bmc = std::any_of(json.items.begin(), json.items.end(),
                                         [](const Json& each) { return each.name == "bmc"; });
         if (!is_bmc) {
-            FieldReader(json, path, problems_).read(of.node.power.emplace_back());
+            FieldReader(json, path, findings_).read(of.node.power.emplace_back());
             continue;
         }
         if (i > 0) {
-            problems_.add("schema-invalid", path,
+            findings_.add("schema-invalid", path,
                           "a node has one BMC, which is tried before its outlets",
                           "Write it first in the list, and no second one.");
         }
-        FieldReader(json, path, problems_).read(of.node.bmc.emplace());
+        FieldReader(json, path, findings_).read(of.node.bmc.emplace());
     }
 }
 
@@ -108,16 +108,16 @@ void FieldReader::value(std::string_view key, site::Disks disks, const site::Fie
     for (const Json& disk : nodes->items) {
         const std::string where = below(object_.at(key), disk.name);
         if (disk.kind != JsonKind::string) {
-            problems_.add("schema-invalid", where,
+            findings_.add("schema-invalid", where,
                           fmt::format("a device path is needed here, not {}", describe(disk.kind)),
                           "Write the path of the backing device.");
             continue;
         }
-        require(problems_, where, disk.text.empty() ? "-" : disk.text, site::Form::path);
+        require(findings_, where, disk.text.empty() ? "-" : disk.text, site::Form::path);
         disks.replicas.push_back({disk.name, disk.text});
     }
     if (nodes->items.size() < 2 || nodes->items.size() > 3) {
-        problems_.add("schema-invalid", object_.at(key),
+        findings_.add("schema-invalid", object_.at(key),
                       fmt::format("a mirror has two or three nodes, not {}", nodes->items.size()),
                       "Name one storage node of each site.");
     }
@@ -129,14 +129,14 @@ void FieldReader::value(std::string_view key, site::Paths paths, const site::Fie
         return;
     }
     if (std::ssize(list->items) < field.low || std::ssize(list->items) > field.high) {
-        problems_.add("schema-invalid", object_.at(key),
+        findings_.add("schema-invalid", object_.at(key),
                       fmt::format("a mirror has {} to {} paths, not {}", field.low, field.high,
                                   list->items.size()),
                       "Write one for each network, or leave \"paths\" out.");
     }
     for (std::size_t i = 0; i < list->items.size(); ++i) {
         const Json& json = list->items[i];
-        FieldReader addresses(json, below(object_.at(key), i), problems_);
+        FieldReader addresses(json, below(object_.at(key), i), findings_);
         site::MirrorPath& path = paths.all.emplace_back();
         for (const Json& each : json.items) {
             addresses.value(each.name, path[each.name], {.required = true, .form = site::Form::ip});
@@ -166,10 +166,10 @@ void FieldReader::value(std::string_view key, site::WhenToReturn when,
         return;
     }
     if (json->kind == JsonKind::object) {
-        ObjectReader window(*json, object_.at(key), problems_);
+        ObjectReader window(*json, object_.at(key), findings_);
         when.policy.failback = site::Failback::window;
         when.policy.window = window.required_string("window");
-        require(problems_, window.at("window"), when.policy.window, site::Form::window);
+        require(findings_, window.at("window"), when.policy.window, site::Form::window);
         window.finish();
     } else if (object_.one_of(key, {"automatic", "manual"}, "automatic") == "manual") {
         when.policy.failback = site::Failback::manual;

@@ -17,9 +17,9 @@ namespace twinsite::config {
 
 class FieldReader {
 public:
-    FieldReader(const Json& json, std::string path, Problems& problems)
-        : object_(json, std::move(path), problems)
-        , problems_(problems) {}
+    FieldReader(const Json& json, std::string path, Findings& findings)
+        : object_(json, std::move(path), findings)
+        , findings_(findings) {}
 
     /// KEY may be there, and nobody looks at it.
     void allow(std::string_view key) { static_cast<void>(object_.any(key)); }
@@ -28,7 +28,7 @@ public:
     template <typename Part>
     void read(Part& part) {
         describe(*this, part);
-        check_rules(object_, part, problems_);
+        check_rules(object_, part, findings_);
         object_.finish();
     }
 
@@ -47,7 +47,7 @@ public:
     template <typename Part>
     void object(std::string_view key, Part&& part, const site::Field& field) {
         if (const Json* json = object_.value(key, JsonKind::object, field.required)) {
-            FieldReader(*json, object_.at(key), problems_).read(part);
+            FieldReader(*json, object_.at(key), findings_).read(part);
         }
     }
     template <typename Item>
@@ -59,18 +59,18 @@ public:
         items.reserve(object->items.size());
         for (const Json& json : object->items) {
             const std::string path = below(object_.at(key), json.name);
-            require(problems_, path, json.name.empty() ? "\"\"" : json.name, site::Form::name);
+            require(findings_, path, json.name.empty() ? "\"\"" : json.name, site::Form::name);
             Item& item = items.emplace_back();
             item.name = json.name;
             prepare(item);
-            FieldReader(json, path, problems_).read(item);
+            FieldReader(json, path, findings_).read(item);
         }
     }
     template <typename Item>
     void list(std::string_view key, std::vector<Item>& items, const site::Field& field) {
         const Json* list = object_.value(key, JsonKind::array, field.required);
         for (std::size_t i = 0; list != nullptr && i < list->items.size(); ++i) {
-            FieldReader(list->items[i], below(object_.at(key), i), problems_)
+            FieldReader(list->items[i], below(object_.at(key), i), findings_)
                 .read(items.emplace_back());
         }
     }
@@ -78,7 +78,7 @@ public:
 
 private:
     ObjectReader object_;
-    Problems& problems_;
+    Findings& findings_;
 
     /// Defaults that follow from an item's name.
     static void prepare(site::Vm& vm);

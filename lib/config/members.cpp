@@ -17,12 +17,12 @@ std::string in_mirror(const site::Lun& lun, std::string_view key) {
     return below(below(below("/luns", lun.name), "mirror"), key);
 }
 
-void check_third_member(const site::Topology& topology, const site::Lun& lun, Problems& problems) {
+void check_third_member(const site::Topology& topology, const site::Lun& lun, Findings& findings) {
     const bool diskless = !lun.mirror.tiebreaker.empty();
     const std::string where =
         diskless ? in_mirror(lun, "tiebreaker") : below(lun.place_of(lun.volumes.front()), "nodes");
     const auto refuse = [&](std::string_view why, const char* remedy) {
-        problems.add("schema-invalid", where,
+        findings.add("schema-invalid", where,
                      fmt::format("{} {}", diskless ? "a tiebreaker" : "a third copy", why), remedy);
     };
     if (lun.mirror.drbd != "9") {
@@ -47,14 +47,14 @@ void check_third_member(const site::Topology& topology, const site::Lun& lun, Pr
 }
 
 /// The node ids follow from the order, whichever volume comes first.
-void check_order(const site::Lun& lun, Problems& problems) {
+void check_order(const site::Lun& lun, Findings& findings) {
     const auto& first = lun.replicas();
     for (const site::Volume& volume : lun.volumes) {
         const bool same =
             std::equal(first.begin(), first.end(), volume.replicas.begin(), volume.replicas.end(),
                        [](const auto& one, const auto& other) { return one.node == other.node; });
         if (!same && first.size() > 2) {
-            problems.add("schema-invalid", below(lun.place_of(volume), "nodes"),
+            findings.add("schema-invalid", below(lun.place_of(volume), "nodes"),
                          "with three copies, all volumes name the same nodes in the same order",
                          fmt::format("Write them as {} does.", lun.volumes.front().name));
         }
@@ -82,15 +82,15 @@ std::string path_fault(const site::Lun& lun, const site::MirrorPath& path,
     return families.size() > 1 ? "this path mixes IPv4 and IPv6" : "";
 }
 
-void check_paths(const site::Lun& lun, Problems& problems) {
+void check_paths(const site::Lun& lun, Findings& findings) {
     const std::string where = in_mirror(lun, "paths");
     if (!lun.mirror.paths.empty() && lun.mirror.drbd != "9") {
-        problems.add("schema-invalid", where, "paths need DRBD 9", use_nine);
+        findings.add("schema-invalid", where, "paths need DRBD 9", use_nine);
     }
     std::set<std::string> taken;
     for (std::size_t i = 0; i < lun.mirror.paths.size(); ++i) {
         if (const std::string fault = path_fault(lun, lun.mirror.paths[i], taken); !fault.empty()) {
-            problems.add("schema-invalid", below(where, i), fault,
+            findings.add("schema-invalid", below(where, i), fault,
                          fmt::format("Give each of {} its own address in this network.",
                                      join(lun.members(), ", ")));
         }
@@ -99,13 +99,13 @@ void check_paths(const site::Lun& lun, Problems& problems) {
 
 } // namespace
 
-void check_members(const site::Topology& topology, Problems& problems) {
+void check_members(const site::Topology& topology, Findings& findings) {
     for (const site::Lun& lun : topology.luns) {
         if (lun.members().size() > 2) {
-            check_third_member(topology, lun, problems);
+            check_third_member(topology, lun, findings);
         }
-        check_order(lun, problems);
-        check_paths(lun, problems);
+        check_order(lun, findings);
+        check_paths(lun, findings);
     }
 }
 

@@ -9,11 +9,11 @@
 
 namespace twinsite::config {
 
-void Problems::add(std::string_view code, std::string_view path, std::string problem,
+void Findings::add(std::string_view code, std::string_view path, std::string problem,
                    std::string remedy) {
-    findings.push_back({std::string(code), site::Severity::error,
-                        path.empty() ? std::string("/") : std::string(path), std::move(problem),
-                        std::move(remedy)});
+    all.push_back({std::string(code), site::Severity::error,
+                   path.empty() ? std::string("/") : std::string(path), std::move(problem),
+                   std::move(remedy)});
 }
 
 std::string below(std::string_view path, std::string_view key) {
@@ -45,12 +45,12 @@ constexpr std::size_t longest_text = 4096;
 
 } // namespace
 
-ObjectReader::ObjectReader(const Json& json, std::string path, Problems& problems)
+ObjectReader::ObjectReader(const Json& json, std::string path, Findings& findings)
     : json_(json)
     , path_(std::move(path))
-    , problems_(problems) {
+    , findings_(findings) {
     if (json.kind != JsonKind::object) {
-        problems_.add("schema-invalid", path_,
+        findings_.add("schema-invalid", path_,
                       fmt::format("an object is needed here, not {}", describe(json.kind)),
                       "See docs/admin/topology.md for what belongs here.");
     }
@@ -77,7 +77,7 @@ bool ObjectReader::has(std::string_view key, JsonKind kind) const {
 }
 
 void ObjectReader::wrong_kind(std::string_view key, std::string_view wanted, const Json& found) {
-    problems_.add("schema-invalid", at(key),
+    findings_.add("schema-invalid", at(key),
                   fmt::format("{} is needed here, not {}", wanted, describe(found.kind)),
                   fmt::format("Write {} for \"{}\".", wanted, printable(key)));
 }
@@ -86,11 +86,11 @@ void ObjectReader::need(std::string_view key, std::string_view text) {
     const Json* found = take(key);
     if (found == nullptr) {
         if (json_.kind == JsonKind::object) {
-            problems_.add("schema-invalid", path_, fmt::format("\"{}\" is missing", key),
+            findings_.add("schema-invalid", path_, fmt::format("\"{}\" is missing", key),
                           fmt::format("Add \"{}\".", key));
         }
     } else if (text.empty() && found->kind == JsonKind::string) {
-        problems_.add("schema-invalid", at(key), "it must not be empty",
+        findings_.add("schema-invalid", at(key), "it must not be empty",
                       fmt::format("Give \"{}\" a value.", key));
     }
 }
@@ -112,7 +112,7 @@ std::string ObjectReader::string(std::string_view key, std::string_view fallback
     }
     const bool control = has_control_characters(found->text);
     if (control || found->text.size() > longest_text) {
-        problems_.add("schema-invalid", at(key),
+        findings_.add("schema-invalid", at(key),
                       control ? "control characters are not allowed" : "the text is too long",
                       fmt::format("Correct \"{}\".", key));
         return std::string(fallback);
@@ -128,7 +128,7 @@ std::string ObjectReader::one_of(std::string_view key, const std::vector<std::st
     }
     const std::vector<std::string> words(allowed.begin(), allowed.end());
     const std::string near = nearest(text, words);
-    problems_.add("schema-invalid", at(key),
+    findings_.add("schema-invalid", at(key),
                   fmt::format("\"{}\" is not one of: {}", printable(text), join(words, ", ")),
                   near.empty() ? fmt::format("Use one of: {}.", join(words, ", "))
                                : fmt::format("Did you mean \"{}\"?", near));
@@ -146,7 +146,7 @@ std::int64_t ObjectReader::integer(std::string_view key, std::int64_t low, std::
         return fallback;
     }
     if (found->integer < low || found->integer > high) {
-        problems_.add("schema-invalid", at(key),
+        findings_.add("schema-invalid", at(key),
                       fmt::format("{} is not between {} and {}", found->integer, low, high),
                       fmt::format("Write a number from {} to {}.", low, high));
         return fallback;
@@ -157,7 +157,7 @@ std::int64_t ObjectReader::integer(std::string_view key, std::int64_t low, std::
 std::int64_t ObjectReader::required_integer(std::string_view key, std::int64_t low,
                                             std::int64_t high) {
     if (take(key) == nullptr && json_.kind == JsonKind::object) {
-        problems_.add("schema-invalid", path_, fmt::format("\"{}\" is missing", key),
+        findings_.add("schema-invalid", path_, fmt::format("\"{}\" is missing", key),
                       fmt::format("Add \"{}\".", key));
     }
     return integer(key, low, high, low);
@@ -184,7 +184,7 @@ std::vector<std::string> ObjectReader::strings(std::string_view key) {
     for (std::size_t i = 0; i < list->items.size(); ++i) {
         const Json& item = list->items[i];
         if (item.kind != JsonKind::string || item.text.empty()) {
-            problems_.add("schema-invalid", below(at(key), i),
+            findings_.add("schema-invalid", below(at(key), i),
                           fmt::format("a string is needed here, not {}",
                                       item.text.empty() && item.kind == JsonKind::string
                                           ? "an empty one"
@@ -193,7 +193,7 @@ std::vector<std::string> ObjectReader::strings(std::string_view key) {
             continue;
         }
         if (has_control_characters(item.text) || item.text.size() > longest_text) {
-            problems_.add("schema-invalid", below(at(key), i),
+            findings_.add("schema-invalid", below(at(key), i),
                           "control characters and very long texts are not allowed",
                           "Correct the text.");
             continue;
@@ -207,7 +207,7 @@ const Json* ObjectReader::value(std::string_view key, JsonKind kind, bool requir
     const Json* found = take(key);
     if (found == nullptr) {
         if (required && json_.kind == JsonKind::object) {
-            problems_.add("schema-invalid", path_, fmt::format("\"{}\" is missing", key),
+            findings_.add("schema-invalid", path_, fmt::format("\"{}\" is missing", key),
                           fmt::format("Add \"{}\".", key));
         }
         return nullptr;
@@ -230,7 +230,7 @@ void ObjectReader::finish() {
             continue;
         }
         const std::string near = nearest(key, known_);
-        problems_.add("schema-invalid", at(key),
+        findings_.add("schema-invalid", at(key),
                       near.empty() ? fmt::format("unknown key \"{}\"", printable(key))
                                    : fmt::format("unknown key \"{}\"; did you mean \"{}\"?",
                                                  printable(key), near),

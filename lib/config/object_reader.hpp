@@ -12,11 +12,11 @@
 namespace twinsite::config {
 
 /// Collects what is wrong.
-class Problems {
+class Findings {
 public:
     void add(std::string_view code, std::string_view path, std::string problem,
              std::string remedy = {});
-    std::vector<site::Finding> findings;
+    std::vector<site::Finding> all;
 };
 
 /// PATH with one more step, escaped as RFC 6901 wants it.
@@ -26,7 +26,7 @@ std::string below(std::string_view path, std::size_t index);
 /// Each reader names a key once; wrong kinds are reported and read as the fallback.
 class ObjectReader {
 public:
-    ObjectReader(const Json& json, std::string path, Problems& problems);
+    ObjectReader(const Json& json, std::string path, Findings& findings);
 
     [[nodiscard]] const std::string& path() const { return path_; }
     [[nodiscard]] std::string at(std::string_view key) const { return below(path_, key); }
@@ -58,7 +58,7 @@ private:
 
     const Json& json_;
     std::string path_;
-    Problems& problems_;
+    Findings& findings_;
     std::vector<std::string> known_;
 };
 

@@ -15,9 +15,9 @@ namespace {
 /// One kind of named thing, and the question whether a name is one of them.
 class Names {
 public:
-    Names(std::string what, Problems& problems)
+    Names(std::string what, Findings& findings)
         : what_(std::move(what))
-        , problems_(problems) {}
+        , findings_(findings) {}
 
     void add(const std::string& name) {
         if (set_.insert(name).second) {
@@ -28,13 +28,13 @@ public:
         if (name.empty() || set_.contains(name)) {
             return;
         }
-        problems_.add("unknown-reference", where, no_such(what_, name, list_),
+        findings_.add("unknown-reference", where, no_such(what_, name, list_),
                       fmt::format("Name an existing {}, or add this one.", what_));
     }
 
 private:
     std::string what_;
-    Problems& problems_;
+    Findings& findings_;
     std::vector<std::string> list_;
     std::unordered_set<std::string> set_;
 };
@@ -74,7 +74,7 @@ std::vector<std::size_t> find_circle(const site::Topology& topology, const Index
 }
 
 /// A circle in "after" would keep every VM in it from ever starting.
-void find_cycle(const site::Topology& topology, Problems& problems) {
+void find_cycle(const site::Topology& topology, Findings& findings) {
     Index index;
     for (std::size_t i = 0; i < topology.vms.size(); ++i) {
         index.emplace(topology.vms[i].name, i);
@@ -117,7 +117,7 @@ void find_cycle(const site::Topology& topology, Problems& problems) {
         names.push_back(topology.vms[vm].name);
     }
     names.push_back(names.front());
-    problems.add(
+    findings.add(
         "schema-invalid", below(below("/vms", names.front()), "after"),
         fmt::format("these VMs wait for each other in a circle: {}", join(names, " after ")),
         "Remove one \"after\" of the circle.");
@@ -125,13 +125,13 @@ void find_cycle(const site::Topology& topology, Problems& problems) {
 
 } // namespace
 
-void check_references(const site::Topology& topology, Problems& problems) {
-    Names sites("site", problems);
-    Names nodes("node", problems);
-    Names pdus("PDU", problems);
-    Names luns("LUN", problems);
-    Names volumes("volume", problems);
-    Names vms("VM", problems);
+void check_references(const site::Topology& topology, Findings& findings) {
+    Names sites("site", findings);
+    Names nodes("node", findings);
+    Names pdus("PDU", findings);
+    Names luns("LUN", findings);
+    Names volumes("volume", findings);
+    Names vms("VM", findings);
     for (const std::string& site : topology.sites) {
         sites.add(site);
     }
@@ -167,12 +167,12 @@ void check_references(const site::Topology& topology, Problems& problems) {
             nodes.need(replica.node, where);
             const site::Node* node = topology.node(replica.node);
             if (node != nullptr && !node->storage) {
-                problems.add("schema-invalid", where,
+                findings.add("schema-invalid", where,
                              fmt::format("{} has not the role storage", replica.node),
                              "Give the node the role \"storage\", or name another node.");
             }
             if (node != nullptr && lun.converged() && !node->compute) {
-                problems.add("schema-invalid", where,
+                findings.add("schema-invalid", where,
                              fmt::format("{} has no iSCSI target, and {} has not the role compute",
                                          lun.name, replica.node),
                              "Give the node the role \"compute\", or the LUN a target.");
@@ -193,12 +193,12 @@ void check_references(const site::Topology& topology, Problems& problems) {
         nodes.need(vm.host, below(path, "host"));
         const site::Node* host = topology.node(vm.host);
         if (host != nullptr && (!host->compute || host->site != vm.home)) {
-            problems.add("schema-invalid", below(path, "host"),
+            findings.add("schema-invalid", below(path, "host"),
                          fmt::format("{} is no compute node of {}", vm.host, vm.home),
                          "Name a compute node of the VM's home, or leave \"host\" out.");
         }
     }
-    find_cycle(topology, problems);
+    find_cycle(topology, findings);
 }
 
 } // namespace twinsite::config

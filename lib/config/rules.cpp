@@ -11,40 +11,40 @@
 
 namespace twinsite::config {
 
-void check_rules(ObjectReader& object, const site::Bmc& bmc, Problems& problems) {
+void check_rules(ObjectReader& object, const site::Bmc& bmc, Findings& findings) {
     for (const char* key : {"system", "self_signed"}) {
         if (bmc.type != "redfish" && object.has(key)) {
-            problems.add("schema-invalid", object.at(key),
+            findings.add("schema-invalid", object.at(key),
                          fmt::format("\"{}\" is for a BMC that is spoken to by Redfish", key),
                          "Remove it, or write \"type\": \"redfish\".");
         }
     }
 }
 
-void check_rules(ObjectReader& object, const site::Outlet& outlet, Problems& problems) {
+void check_rules(ObjectReader& object, const site::Outlet& outlet, Findings& findings) {
     // One device gets its outlets as a comma-separated list.
     if (outlet.outlet.find_first_of(",;= \t\"'") != std::string::npos) {
-        problems.add("schema-invalid", object.at("outlet"),
+        findings.add("schema-invalid", object.at("outlet"),
                      "an outlet's name must not contain blanks, commas, semicolons, '=' or quotes",
                      "Use the outlet's number.");
     }
 }
 
-void check_rules(ObjectReader& object, const site::Node& node, Problems& problems) {
+void check_rules(ObjectReader& object, const site::Node& node, Findings& findings) {
     if (node.memory_mib > 0 && node.reserve_mib >= node.memory_mib) {
-        problems.add("schema-invalid", object.at("reserve_mib"),
+        findings.add("schema-invalid", object.at("reserve_mib"),
                      "the reserve is not smaller than the memory",
                      "Leave memory_mib - reserve_mib for VMs.");
     }
 }
 
-void check_rules(ObjectReader& object, const site::Snmp& snmp, Problems& problems) {
+void check_rules(ObjectReader& object, const site::Snmp& snmp, Findings& findings) {
     const bool has_users = snmp.version == "3";
     if (has_users) {
         object.need("user", snmp.user);
     }
     if (!snmp.priv.empty() && snmp.auth.empty()) {
-        problems.add("schema-invalid", object.at("priv"), "\"priv\" needs \"auth\"",
+        findings.add("schema-invalid", object.at("priv"), "\"priv\" needs \"auth\"",
                      "Add \"auth\", for example \"SHA-256\".");
     }
     if (!has_users || !snmp.auth.empty()) {
@@ -55,9 +55,9 @@ void check_rules(ObjectReader& object, const site::Snmp& snmp, Problems& problem
 namespace {
 
 /// With named volumes, KEY of the only disk says nothing.
-void refuse_beside_volumes(const ObjectReader& object, std::string_view key, Problems& problems) {
+void refuse_beside_volumes(const ObjectReader& object, std::string_view key, Findings& findings) {
     if (object.has(key)) {
-        problems.add(
+        findings.add(
             "schema-invalid", object.at(key),
             fmt::format("\"{}\" is for a LUN of one disk, and this one has \"volumes\"", key),
             "Write it for each volume, and remove it here.");
@@ -66,25 +66,25 @@ void refuse_beside_volumes(const ObjectReader& object, std::string_view key, Pro
 
 } // namespace
 
-void check_rules(ObjectReader& object, const site::MirrorOf& mirror, Problems& problems) {
+void check_rules(ObjectReader& object, const site::MirrorOf& mirror, Findings& findings) {
     if (mirror.lun.has_named_volumes()) {
-        refuse_beside_volumes(object, "nodes", problems);
-        refuse_beside_volumes(object, "device", problems);
+        refuse_beside_volumes(object, "nodes", findings);
+        refuse_beside_volumes(object, "device", findings);
         return;
     }
     object.need("nodes", "-");
     object.need("device", mirror.lun.volumes.front().device);
 }
 
-void check_rules(ObjectReader& object, const site::TargetOf& target, Problems& problems) {
+void check_rules(ObjectReader& object, const site::TargetOf& target, Findings& findings) {
     const site::Lun& lun = target.lun;
     if (lun.has_named_volumes()) {
-        refuse_beside_volumes(object, "lun", problems);
+        refuse_beside_volumes(object, "lun", findings);
     }
     const bool zero = std::any_of(lun.volumes.begin(), lun.volumes.end(),
                                   [](const site::Volume& volume) { return volume.number == 0; });
     if (lun.target.implementation == "tgt" && zero) {
-        problems.add("schema-invalid", object.at("lun"), "tgt keeps LUN 0 for its controller",
+        findings.add("schema-invalid", object.at("lun"), "tgt keeps LUN 0 for its controller",
                      "Use LUN 1 or above, or \"implementation\": \"lio\".");
     }
 }
@@ -92,12 +92,12 @@ void check_rules(ObjectReader& object, const site::TargetOf& target, Problems& p
 namespace {
 
 /// The mirror is one: its volumes have one number each, and lie on the same nodes.
-void check_volumes(const ObjectReader& object, const site::Lun& lun, Problems& problems) {
+void check_volumes(const ObjectReader& object, const site::Lun& lun, Findings& findings) {
     std::set<std::int64_t> numbers;
     for (const site::Volume& volume : lun.volumes) {
         const std::string where = below(object.at("volumes"), volume.name);
         if (!numbers.insert(volume.number).second) {
-            problems.add(
+            findings.add(
                 "schema-invalid", below(where, "number"),
                 fmt::format("another volume of {} has the number {}", lun.name, volume.number),
                 "Give each volume a number of its own; keep those that guests use.");
@@ -106,7 +106,7 @@ void check_volumes(const ObjectReader& object, const site::Lun& lun, Problems& p
             std::any_of(volume.replicas.begin(), volume.replicas.end(),
                         [&](const site::Replica& each) { return !lun.has_replica_on(each.node); });
         if (elsewhere) {
-            problems.add("schema-invalid", below(where, "nodes"),
+            findings.add("schema-invalid", below(where, "nodes"),
                          fmt::format("{} and {} lie on different nodes, and are mirrored as one",
                                      volume.name, lun.volumes.front().name),
                          "Use the same two nodes, or make it a LUN of its own.");
@@ -116,36 +116,36 @@ void check_volumes(const ObjectReader& object, const site::Lun& lun, Problems& p
 
 } // namespace
 
-void check_rules(ObjectReader& object, const site::Lun& lun, Problems& problems) {
+void check_rules(ObjectReader& object, const site::Lun& lun, Findings& findings) {
     if (object.has("target", JsonKind::object) != object.has("address", JsonKind::object)) {
-        problems.add("schema-invalid", object.path(),
+        findings.add("schema-invalid", object.path(),
                      "a target needs an address, and an address a target",
                      "Name both, or neither: then VMs use the mirror's device on their own host.");
     }
     if (object.has("second_address", JsonKind::object) &&
         !object.has("address", JsonKind::object)) {
-        problems.add("schema-invalid", object.at("second_address"),
+        findings.add("schema-invalid", object.at("second_address"),
                      "there is no first address beside it", "Call the only one \"address\".");
     }
     if (lun.has_named_volumes()) {
-        refuse_beside_volumes(object, "size_mib", problems);
-        check_volumes(object, lun, problems);
+        refuse_beside_volumes(object, "size_mib", findings);
+        check_volumes(object, lun, findings);
     } else if (object.has("volumes", JsonKind::object)) {
-        problems.add("schema-invalid", object.at("volumes"), "a LUN needs at least one volume",
+        findings.add("schema-invalid", object.at("volumes"), "a LUN needs at least one volume",
                      "Name one, or leave \"volumes\" out: then \"mirror\" says what the disk is.");
     }
 }
 
-void check_rules(ObjectReader& object, const site::Vm& vm, Problems& problems) {
+void check_rules(ObjectReader& object, const site::Vm& vm, Findings& findings) {
     if (vm.luns.empty() && object.has("luns", JsonKind::array)) {
-        problems.add("schema-invalid", object.at("luns"), "a VM needs at least one LUN",
+        findings.add("schema-invalid", object.at("luns"), "a VM needs at least one LUN",
                      "Name the LUNs its disks are on.");
     }
 }
 
-void check_rules(ObjectReader& object, const site::Policy& policy, Problems& problems) {
+void check_rules(ObjectReader& object, const site::Policy& policy, Findings& findings) {
     if (!policy.vm_follows_lun && !policy.overflow) {
-        problems.add("schema-invalid", object.at("overflow"),
+        findings.add("schema-invalid", object.at("overflow"),
                      "\"overflow\": false needs \"vm_follows_lun\": true: it keeps a VM in the "
                      "site of its LUN, and here VMs need not be there",
                      "Leave out one of the two.");
@@ -284,12 +284,12 @@ std::string wrong_value(site::Form form, std::string_view text) {
     return {};
 }
 
-void require(Problems& problems, const std::string& where, std::string_view text, site::Form form) {
+void require(Findings& findings, const std::string& where, std::string_view text, site::Form form) {
     if (text.empty()) {
         return; // that it is missing was reported where it is required
     }
     if (std::string why = wrong_value(form, text); !why.empty()) {
-        problems.add("schema-invalid", where, std::move(why), "Correct the value.");
+        findings.add("schema-invalid", where, std::move(why), "Correct the value.");
     }
 }
 

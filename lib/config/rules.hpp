@@ -11,23 +11,23 @@
 namespace twinsite::config {
 
 // Between those of one object, which was read into the second argument.
-void check_rules(ObjectReader& object, const site::Bmc& bmc, Problems& problems);
-void check_rules(ObjectReader& object, const site::Outlet& outlet, Problems& problems);
-void check_rules(ObjectReader& object, const site::Node& node, Problems& problems);
-void check_rules(ObjectReader& object, const site::Snmp& snmp, Problems& problems);
-void check_rules(ObjectReader& object, const site::MirrorOf& mirror, Problems& problems);
-void check_rules(ObjectReader& object, const site::TargetOf& target, Problems& problems);
-void check_rules(ObjectReader& object, const site::Lun& lun, Problems& problems);
-void check_rules(ObjectReader& object, const site::Vm& vm, Problems& problems);
-void check_rules(ObjectReader& object, const site::Policy& policy, Problems& problems);
+void check_rules(ObjectReader& object, const site::Bmc& bmc, Findings& findings);
+void check_rules(ObjectReader& object, const site::Outlet& outlet, Findings& findings);
+void check_rules(ObjectReader& object, const site::Node& node, Findings& findings);
+void check_rules(ObjectReader& object, const site::Snmp& snmp, Findings& findings);
+void check_rules(ObjectReader& object, const site::MirrorOf& mirror, Findings& findings);
+void check_rules(ObjectReader& object, const site::TargetOf& target, Findings& findings);
+void check_rules(ObjectReader& object, const site::Lun& lun, Findings& findings);
+void check_rules(ObjectReader& object, const site::Vm& vm, Findings& findings);
+void check_rules(ObjectReader& object, const site::Policy& policy, Findings& findings);
 template <typename Other>
-void check_rules(ObjectReader& /*object*/, const Other& /*free*/, Problems& /*problems*/) {}
+void check_rules(ObjectReader& /*object*/, const Other& /*free*/, Findings& /*findings*/) {}
 
 /// Names that refer to nothing, with the nearest that exists.
-void check_references(const site::Topology& topology, Problems& problems);
+void check_references(const site::Topology& topology, Findings& findings);
 
 /// What a third copy, a tiebreaker and paths require of the rest of the file.
-void check_members(const site::Topology& topology, Problems& problems);
+void check_members(const site::Topology& topology, Findings& findings);
 
 // What single values must look like.
 
@@ -35,6 +35,6 @@ void check_members(const site::Topology& topology, Problems& problems);
 std::string wrong_value(site::Form form, std::string_view text);
 
 /// Report WHERE when TEXT is not empty and has not this FORM.
-void require(Problems& problems, const std::string& where, std::string_view text, site::Form form);
+void require(Findings& findings, const std::string& where, std::string_view text, site::Form form);
 
 } // namespace twinsite::config

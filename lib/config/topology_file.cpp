@@ -16,11 +16,11 @@ namespace {
 constexpr std::size_t largest_file = 64UL * 1024 * 1024;
 
 /// Nodes without an "id" get the lowest free ones in the order of the file.
-void number_nodes(site::Topology& topology, Problems& problems) {
+void number_nodes(site::Topology& topology, Findings& findings) {
     std::unordered_set<std::uint32_t> taken;
     for (const site::Node& node : topology.nodes) {
         if (node.id != 0 && !taken.insert(node.id).second) {
-            problems.add("duplicate-identity", below(below("/nodes", node.name), "id"),
+            findings.add("duplicate-identity", below(below("/nodes", node.name), "id"),
                          fmt::format("another node has the id {} already", node.id),
                          "Give each node an id of its own.");
         }
@@ -53,14 +53,14 @@ void choose_drbd_versions(site::Topology& topology) {
     }
 }
 
-void check_links(const site::Topology& topology, Problems& problems) {
+void check_links(const site::Topology& topology, Findings& findings) {
     constexpr std::size_t most_links = 8; // knet
     const auto first = std::ranges::find(topology.nodes, false, &site::Node::remote);
     for (const site::Node& node : topology.nodes) {
         const std::size_t links = node.cluster_addresses.size();
         if (links == 0 || links > most_links ||
             (!node.remote && links != first->cluster_addresses.size())) {
-            problems.add("schema-invalid",
+            findings.add("schema-invalid",
                          below(below(below("/nodes", node.name), "addresses"), "cluster"),
                          links == 0 ? "a node needs at least one cluster address"
                                     : "every node needs the same number of cluster addresses",
@@ -70,9 +70,9 @@ void check_links(const site::Topology& topology, Problems& problems) {
 }
 
 /// What needs Corosync's memberships cannot be on a node without them.
-void check_remote_node(const site::Topology& topology, const site::Node& node, Problems& problems) {
+void check_remote_node(const site::Topology& topology, const site::Node& node, Findings& findings) {
     const auto refuse = [&](std::string_view key, std::string_view why, std::string remedy) {
-        problems.add("schema-invalid", below(below("/nodes", node.name), key),
+        findings.add("schema-invalid", below(below("/nodes", node.name), key),
                      fmt::format("{} is a remote node: {}", node.name, why), std::move(remedy));
     };
     const bool breaks_ties = std::ranges::any_of(
@@ -104,28 +104,28 @@ void check_remote_node(const site::Topology& topology, const site::Node& node, P
 
 Result<Loaded> parse_topology(std::string_view text) {
     auto json = TRY(parse_json(text));
-    Problems problems;
+    Findings findings;
     site::Topology topology;
-    FieldReader file(json, "", problems);
+    FieldReader file(json, "", findings);
     file.allow("$schema"); // for editors
     file.read(topology);
     name_chap_users(topology);
     choose_drbd_versions(topology);
-    number_nodes(topology, problems);
-    check_links(topology, problems);
+    number_nodes(topology, findings);
+    check_links(topology, findings);
     for (const site::Node& node : topology.nodes) {
         if (node.remote) {
-            check_remote_node(topology, node, problems);
+            check_remote_node(topology, node, findings);
         }
     }
-    check_references(topology, problems);
-    check_members(topology, problems);
+    check_references(topology, findings);
+    check_members(topology, findings);
 
     Loaded loaded;
-    if (problems.findings.empty()) {
+    if (findings.all.empty()) {
         loaded.topology = std::move(topology);
     }
-    loaded.findings = std::move(problems.findings);
+    loaded.findings = std::move(findings.all);
     return loaded;
 }
 
