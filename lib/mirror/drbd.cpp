@@ -83,6 +83,18 @@ std::string lasting_fault(const process::Output& output) {
     return says("Parse error") ? "DRBD 9 cannot read its files: " + what_went_wrong(output) : "";
 }
 
+/// drbdadm adjust looks, then acts: whoever connects in between makes it fail (ERR_LOCAL_ADDR and
+/// ERR_NET_CONFIGURED of linux/drbd.h). A second look finds nothing left to do.
+bool may_be_connected_already(const process::Output& output) {
+    return output.err.find("Failure: (102)") != std::string::npos ||
+           output.err.find("Failure: (125)") != std::string::npos;
+}
+
+bool says_nothing(std::string_view line) {
+    return line.empty() || line.starts_with("Command '") || line.starts_with("additional info") ||
+           line.starts_with("modinfo: ") || line.starts_with("Marked additional ");
+}
+
 } // namespace
 
 std::string what_went_wrong(const process::Output& output) {
@@ -92,10 +104,7 @@ std::string what_went_wrong(const process::Output& output) {
         if (!said.empty()) {
             return printable(line.starts_with('\t') ? fmt::format("{} {}", said, text) : said, 200);
         }
-        const bool says_nothing = text.starts_with("Command '") ||
-                                  text.starts_with("additional info") ||
-                                  text.starts_with("modinfo: ");
-        said = says_nothing ? "" : text;
+        said = says_nothing(text) ? "" : text;
     }
     return said.empty() ? output.error_text() : printable(said, 200);
 }
@@ -240,7 +249,10 @@ Status Drbd::bring_up(const Deadline& deadline) {
     }
     // adjust also completes a bring-up that was interrupted between any two steps; up does not.
     const auto adjust = command({"drbdadm", "adjust", resource_});
-    const auto output = runner_.run(adjust, deadline);
+    auto output = runner_.run(adjust, deadline);
+    if (output && !output->ok() && may_be_connected_already(*output)) {
+        output = runner_.run(adjust, deadline);
+    }
     const auto up = outcome(adjust, output);
     if (!up && output && module_version().value_or(0) >= 9) {
         if (const std::string fault = lasting_fault(*output); !fault.empty()) {

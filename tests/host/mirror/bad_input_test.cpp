@@ -83,6 +83,18 @@ TEST_F(MirrorBadInput, metadata_that_belongs_to_other_data) {
     EXPECT_EQ(Pair::data_sum("/dev/ubda"), before);
 }
 
+/// As `twinsite resolve` does, or an admin, on a node that has just come back.
+TEST_F(MirrorBadInput, somebody_else_connects_it_during_the_start) {
+    ASSERT_EQ(Pair::peer("up red-peer").code, 0);
+    sh(R"sh(cd /lib/drbd && mv drbdsetup-84 real
+printf '#!/bin/sh\n[ "$1" != connect ] || /lib/drbd/real "$@"\nexec /lib/drbd/real "$@"\n' >drbdsetup-84
+chmod 755 drbdsetup-84)sh");
+    const Ran started = Pair::agent("start");
+    ASSERT_EQ(sh("mv /lib/drbd/real /lib/drbd/drbdsetup-84").code, 0);
+    EXPECT_EQ(started.code, 0) << started.out;
+    EXPECT_TRUE(Pair::wait_for("cs:Connected")) << Pair::state();
+}
+
 TEST_F(MirrorBadInput, both_sides_inconsistent) {
     ASSERT_EQ(sh("drbdadm create-md --force red && drbdadm -c /etc/peer.conf create-md --force "
                  "red-peer && drbdadm -c /etc/peer.conf up red-peer")

@@ -227,6 +227,17 @@ TEST_F(DrbdAdapter, a_disk_that_is_not_there_is_told_from_other_troubles) {
     EXPECT_EQ(drbd(version84).bring_up(deadline).error().kind, ErrorKind::internal);
 }
 
+TEST_F(DrbdAdapter, an_address_that_stays_in_use_is_told_and_not_what_went_well_before) {
+    tools.answers["drbdadm adjust red"] = {
+        1, "",
+        "Marked additional 4096 KB as out-of-sync based on AL.\n"
+        "red: Failure: (102) Local address(port) already in use.\n"
+        "Command 'drbdsetup-84 connect red ipv4:192.0.2.1:7789' terminated with exit code 10\n"};
+    EXPECT_EQ(drbd(version84).bring_up(deadline).error().message,
+              "drbdadm adjust red: red: Failure: (102) Local address(port) already in use.");
+    EXPECT_EQ(tools.asked.size(), 2U);
+}
+
 TEST_F(DrbdAdapter, a_module_that_cannot_be_loaded_is_not_installed) {
     tools.answers["modprobe drbd"] = {1, "", "modprobe: FATAL: Module drbd not found"};
     const auto error = drbd(nullptr).bring_up(deadline).error();
