@@ -17,6 +17,10 @@ namespace {
 
 using std::chrono::seconds;
 
+/// Under keep-home writes wait until Corosync has settled: 5.8 s by design
+/// (docs/admin/isolation.md, Times). The mirrors know sooner that they are alone.
+constexpr seconds pause_in_a_cut{8};
+
 /// The number behind WORDS in TEXT; 0 without it.
 double number_behind(const std::string& text, const std::string& words) {
     const auto at = text.find(words);
@@ -155,7 +159,7 @@ EventResult keep_home_storage_host(Stage& stage) {
     script.must(stage.hold(seconds(60),
                            [&] {
                                return stage.missing_counts(guests_besides(stage.plan(), concerned),
-                                                           seconds(5));
+                                                           pause_in_a_cut);
                            }),
                 "the other site's guests count");
     script.must(script.lab().join(), "join");
@@ -177,7 +181,7 @@ EventResult keep_home_host(Stage& stage) {
     const auto others = guests_besides(stage.plan(), lost);
     script.must(stage.hold(seconds(60),
                            [&] {
-                               const auto missing = stage.missing_counts(others, seconds(5));
+                               const auto missing = stage.missing_counts(others, pause_in_a_cut);
                                return missing.empty() ? still_heard(stage, lost) : missing;
                            }),
                 "the others count, and what ran on the dead host stays down");
@@ -195,11 +199,10 @@ EventResult keep_home_site_loss(Stage& stage) {
     const std::string lost = other_site(stage.plan(), living);
     script.must(script.lab().cut(), "cut");
     power_all(script, nodes_of(stage.plan(), lost), "off");
-    // Writes wait until Corosync has settled: 5.8 s by design (docs/admin/isolation.md, Times).
     script.must(stage.hold(seconds(60),
                            [&] {
                                return stage.missing_counts(guests_of(stage.plan(), living),
-                                                           seconds(8));
+                                                           pause_in_a_cut);
                            }),
                 "the living site keeps its own");
     script.must(still_heard(stage, guests_of(stage.plan(), lost)).empty(),
