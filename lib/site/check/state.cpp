@@ -79,6 +79,7 @@ void check_versions(const ClusterState& state, std::vector<Finding>& findings) {
         return;
     }
     std::vector<std::string> groups;
+    groups.reserve(nodes_by_version.size());
     for (const auto& [version, nodes] : nodes_by_version) {
         groups.push_back(fmt::format("{} on {}", printable(version), join(nodes, ", ")));
     }

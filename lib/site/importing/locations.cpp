@@ -70,7 +70,7 @@ private:
     /// A literal, or the value of a parameter or meta attribute of the resource.
     [[nodiscard]] std::string wanted(const Xml& expression) const {
         const std::string_view source = expression.get("value-source");
-        const std::string value(expression.get("value"));
+        std::string value(expression.get("value"));
         const auto& members = work_.inventory.members(resource_);
         if ((source != "meta" && source != "param") || members.empty()) {
             return value;

@@ -35,8 +35,8 @@ std::optional<std::int64_t> duration(std::string_view text) {
         const std::int64_t worth = unit == 'S' && of_day    ? second
                                    : unit == 'M' && of_day  ? 60 * second
                                    : unit == 'H' && of_day  ? 3600 * second
-                                   : unit == 'D' && !of_day ? 24 * 3600 * second
-                                   : unit == 'W' && !of_day ? 7 * 24 * 3600 * second
+                                   : unit == 'D' && !of_day ? second * 24 * 3600
+                                   : unit == 'W' && !of_day ? second * 7 * 24 * 3600
                                                             : 0;
         if (!number || worth == 0) {
             return std::nullopt;
