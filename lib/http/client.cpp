@@ -68,8 +68,8 @@ std::size_t collect(char* data, std::size_t size, std::size_t count, void* into)
 
 class CurlClient final : public Client {
 public:
-    CurlClient(Curl curl, Target target, Clock& clock)
-        : curl_(std::move(curl))
+    CurlClient(const Curl& curl, Target target, Clock& clock)
+        : curl_(curl)
         , target_(std::move(target))
         , clock_(clock)
         , handle_(curl_.init()) {}
@@ -259,8 +259,8 @@ Result<std::unique_ptr<Client>> open(const Target& target, Clock& clock) {
         return fail(ErrorKind::invalid_config,
                     fmt::format("\"{}\" is no address", printable(target.address)));
     }
-    auto curl = TRY(Curl::load());
-    return std::make_unique<CurlClient>(std::move(curl), target, clock);
+    const auto curl = TRY(Curl::load());
+    return std::make_unique<CurlClient>(curl, target, clock);
 }
 
 } // namespace twinsite::http

@@ -96,6 +96,7 @@ private:
 
 using Listeners = std::vector<std::unique_ptr<PacketListener>>;
 
+// NOLINTBEGIN(clang-analyzer-cplusplus.NewDeleteLeaks): it loses a unique_ptr that TRY hands on
 class PacketSegment final : public Segment {
 public:
     explicit PacketSegment(Clock& clock)
@@ -199,6 +200,7 @@ private:
 
     Clock& clock_;
 };
+// NOLINTEND(clang-analyzer-cplusplus.NewDeleteLeaks)
 
 } // namespace
 
