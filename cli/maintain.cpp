@@ -53,7 +53,8 @@ Result<std::vector<std::string>> order(const site::Topology& topology,
         for (const site::Node& node : topology.nodes) {
             names.push_back(node.name);
         }
-        std::ranges::stable_partition(names, [](const auto& name) { return name != own_name(); });
+        std::stable_partition(names.begin(), names.end(),
+                              [](const auto& name) { return name != own_name(); });
         if (maintain.reboot && names.back() == own_name()) {
             names.pop_back();
         }

@@ -116,9 +116,9 @@ Status take_out(Machines& machines, const site::Topology& topology, const std::s
 Status end_remote_nodes(Machines& machines, const site::Topology& topology,
                         const std::vector<std::string>& names) {
     for (const std::string& name : names) {
-        const Status ended = topology.node(name)->remote
-                                 ? machines.take({deploy::leaving_step(topology, name)})
-                                 : Status();
+        Status ended = topology.node(name)->remote
+                           ? machines.take({deploy::leaving_step(topology, name)})
+                           : Status();
         if (!ended && ended.error().kind != ErrorKind::unreachable) {
             return ended;
         }

@@ -213,6 +213,7 @@ Result<Outcome> Agent::status() {
 Result<Outcome> Agent::list(bool with_status) {
     const auto all = TRY(device_.list(deadline_));
     std::vector<std::string> identifiers;
+    identifiers.reserve(all.size());
     for (const power::Outlet& outlet : all) {
         identifiers.push_back(outlet.identifier);
     }
@@ -238,6 +239,7 @@ Result<Outcome> Agent::list(bool with_status) {
 Result<Outcome> Agent::monitor() {
     const auto all = TRY(device_.list(deadline_));
     std::vector<std::string> watched;
+    watched.reserve(all.size());
     for (const power::Outlet& outlet : all) {
         watched.push_back(outlet.identifier);
     }
