@@ -25,7 +25,8 @@ Result<deploy::Answer> ask_one(const std::string& node, const deploy::Errand& er
 Answers ask_each(const std::map<std::string, deploy::Errand>& errands, Milliseconds timeout) {
     std::map<std::string, std::future<Result<deploy::Answer>>> under_way;
     for (const auto& [node, errand] : errands) {
-        under_way.emplace(node, std::async(std::launch::async, [&node, &errand, timeout] {
+        under_way.emplace(node,
+                          std::async(std::launch::async, [&node = node, &errand = errand, timeout] {
                               return ask_one(node, errand, timeout);
                           }));
     }
