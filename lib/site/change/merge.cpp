@@ -44,7 +44,7 @@ void merge_pairs(Xml& set, const Xml& wanted) {
             continue;
         }
         for (Xml& mine : set.children) { // both names of an option: the newer one would win
-            if (is_called(mine, name) && !same_word(name, mine.get("value"), pair.get("value"))) {
+            if (is_called(mine, name) && !satisfies(name, mine.get("value"), pair.get("value"))) {
                 mine.set("value", pair.get("value"));
             }
         }

@@ -2,6 +2,7 @@
 // twinsite's resources too.
 #include "lib/site/importing/pacemaker_time.hpp"
 #include "lib/site/importing/working.hpp"
+#include "lib/site/model/pacemaker_syntax.hpp"
 #include "lib/site/model/stated_names.hpp"
 #include "lib/site/render/cib_parts.hpp"
 
@@ -32,7 +33,9 @@ void report_changes(Working& work, const Values& live) {
     for (const auto& [name, value] : live) {
         const auto mine = wanted.find(name);
         const bool said = name == "no-quorum-policy" || name == "stonith-enabled";
-        if (said || (mine != wanted.end() && same_value(mine->second, value))) {
+        const bool stays = mine != wanted.end() && (same_value(mine->second, value) ||
+                                                    satisfies(name, value, mine->second));
+        if (said || stays) {
             continue;
         }
         if (mine != wanted.end()) {

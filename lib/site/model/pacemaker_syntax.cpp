@@ -137,6 +137,15 @@ bool same_word(std::string_view name, std::string_view value, std::string_view o
     return older_word(name, value) == older_word(name, other);
 }
 
+bool satisfies(std::string_view name, std::string_view value, std::string_view wanted) {
+    if (name == "cluster-ipc-limit") {
+        const auto limit = parse_integer(value, 0, INT32_MAX);
+        const auto least = parse_integer(wanted, 0, INT32_MAX);
+        return limit && least && *limit >= *least;
+    }
+    return same_word(name, value, wanted);
+}
+
 std::optional<std::int64_t> score_of(std::string_view text) {
     const std::string lower = to_lower(text);
     if (lower == "infinity" || lower == "+infinity" || lower == "inf" || lower == "+inf") {

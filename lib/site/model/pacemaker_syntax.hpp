@@ -40,6 +40,10 @@ void use_words_of(const PacemakerVersion& version, Xml& crm_config);
 /// Whether VALUE and OTHER of the option NAME are the same, or an older and a newer word for it.
 bool same_word(std::string_view name, std::string_view value, std::string_view other);
 
+/// Whether the option NAME may keep VALUE where twinsite asks for WANTED: it is the same word, or a
+/// limit that is only wrong when it is too low.
+bool satisfies(std::string_view name, std::string_view value, std::string_view wanted);
+
 // The words of constraints in a CIB that others wrote, as Pacemaker reads them.
 
 inline constexpr std::int64_t infinite_score = 1'000'000;

@@ -63,6 +63,22 @@ TEST(Merge, leaves_an_admins_own_health_strategy_unless_the_topology_asks_for_on
     EXPECT_EQ(to_text(*merge_cib(draining, render_cib(example_topology()))), to_text(applied()));
 }
 
+TEST(Merge, raises_the_limit_of_a_daemons_backlog_and_never_lowers_it) {
+    const auto with_limit = [](Xml cib, const char* limit) {
+        cib.child("configuration")
+            ->child("crm_config")
+            ->children.front()
+            .add({"nvpair", {{"id", "ipc"}, {"name", "cluster-ipc-limit"}, {"value", limit}}, {}});
+        return cib;
+    };
+    const Xml wanted = with_limit(render_cib(example_topology()), "1024");
+    for (const auto& [live, then] :
+         {std::pair{"500", "1024"}, {"1024", "1024"}, {"20000", "20000"}, {"many", "1024"}}) {
+        EXPECT_THAT(to_text(*merge_cib(with_limit(applied(), live), wanted)),
+                    HasSubstr(fmt::format(R"(name="cluster-ipc-limit" value="{}")", then)));
+    }
+}
+
 TEST(Merge, refuses_to_share_a_fencing_level) {
     Topology topology = example_topology();
     topology.nodes[0].power.push_back({"pdu-rz2", "9"}); // two PDUs make a level
