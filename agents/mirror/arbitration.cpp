@@ -31,7 +31,7 @@ arbiter::Verdict Arbitration::ask(std::string_view question, const Deadline& dea
 
 /// First what stands at the witness, then the copies, then exactly that is ended: a solo that began
 /// in between stays.
-void Arbitration::end_solo(Mirror& mirror, const Deadline& deadline) const {
+void Arbitration::end_solo(LocalReplica& mirror, const Deadline& deadline) const {
     const auto solo =
         arbiter::ask({std::string(question::solo), lun_}, clock_, deadline, folders_.arbiter);
     if (!solo || solo->proof != arbiter::Proof::given) {

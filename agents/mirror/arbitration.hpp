@@ -25,7 +25,7 @@ public:
     /// QUESTION is go_on, promote, would_promote or seize. Nobody's answer is not_yet.
     [[nodiscard]] arbiter::Verdict ask(std::string_view question, const Deadline& deadline) const;
     /// Both copies are the same again: neither is written alone any more.
-    void end_solo(Mirror& mirror, const Deadline& deadline) const;
+    void end_solo(LocalReplica& mirror, const Deadline& deadline) const;
 
 private:
     std::string lun_;

@@ -141,7 +141,7 @@ std::string split_attribute_value(const SplitBrain& split, const std::vector<Rol
     return join(words, " ");
 }
 
-LocalCaretaker::LocalCaretaker(std::string resource, Folders folders, Mirror& mirror,
+LocalCaretaker::LocalCaretaker(std::string resource, Folders folders, LocalReplica& mirror,
                                process::CommandRunner& runner, Clock& clock, WallClock now,
                                CarePlan plan)
     : resource_(std::move(resource))

@@ -100,7 +100,7 @@ class LocalCaretaker final : public Caretaker {
 public:
     using WallClock = std::function<UnixTime()>;
 
-    LocalCaretaker(std::string resource, Folders folders, Mirror& mirror,
+    LocalCaretaker(std::string resource, Folders folders, LocalReplica& mirror,
                    process::CommandRunner& runner, Clock& clock, WallClock now, CarePlan plan = {});
 
     std::vector<std::string> look_after(const Observation& seen, const Assessment& now,
@@ -142,7 +142,7 @@ private:
     std::string resource_;
     Folders folders_;
     MemoryFile memory_;
-    Mirror& mirror_;
+    LocalReplica& mirror_;
     process::CommandRunner& runner_;
     Clock& clock_;
     WallClock now_;

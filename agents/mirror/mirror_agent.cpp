@@ -268,12 +268,13 @@ Outcome MirrorAgent::start() {
 }
 
 const MirrorAgent::Change MirrorAgent::demotion{
-    &Mirror::demote,
+    &LocalReplica::demote,
     [](const Observation& seen) { return !seen.configured || seen.role == Role::secondary; },
     "demoted"};
 
 const MirrorAgent::Change MirrorAgent::removal{
-    &Mirror::bring_down, [](const Observation& seen) { return !seen.configured; }, "taken down"};
+    &LocalReplica::bring_down, [](const Observation& seen) { return !seen.configured; },
+    "taken down"};
 
 Error MirrorAgent::explain_refusal(const Error& error, const Observation& seen,
                                    const Change& change) const {

@@ -26,7 +26,7 @@ public:
     using ClearDevice = std::function<void(int minor, const Deadline& deadline)>;
 
     struct Adapters {
-        Mirror& mirror;
+        LocalReplica& mirror;
         PromotionScore& score;
         Caretaker& caretaker;
         LinkWatcher& watcher;
@@ -55,7 +55,7 @@ public:
 private:
     /// A change of the kernel's state that something may refuse for a moment.
     struct Change {
-        Status (Mirror::*attempt)(const Deadline& deadline);
+        Status (LocalReplica::*attempt)(const Deadline& deadline);
         bool (*reached)(const Observation& seen);
         std::string_view name; ///< "demoted"
     };

@@ -119,8 +119,8 @@ Result<std::optional<Ban>> read_ban(std::string_view resource, std::string_view 
     return std::optional(std::move(ban));
 }
 
-Result<bool> lift_ban_when_whole(std::string_view resource, const std::string& node, Mirror& mirror,
-                                 process::CommandRunner& runner, Clock& clock,
+Result<bool> lift_ban_when_whole(std::string_view resource, const std::string& node,
+                                 LocalReplica& mirror, process::CommandRunner& runner, Clock& clock,
                                  const Deadline& deadline) {
     const auto ban = TRY(read_ban(resource, "", runner, deadline));
     if (!ban || ban->node != node) {

@@ -59,8 +59,8 @@ Result<std::optional<Ban>> read_ban(std::string_view resource, std::string_view 
 /// Lifts the ban on NODE once this side vouches for it. The ban is read first and the mirror looked
 /// at afterwards: so the ban is that of a loss that is over. False when there is none. Error
 /// conflict when the mirror is not whole before DEADLINE.
-Result<bool> lift_ban_when_whole(std::string_view resource, const std::string& node, Mirror& mirror,
-                                 process::CommandRunner& runner, Clock& clock,
+Result<bool> lift_ban_when_whole(std::string_view resource, const std::string& node,
+                                 LocalReplica& mirror, process::CommandRunner& runner, Clock& clock,
                                  const Deadline& deadline);
 
 } // namespace twinsite::mirror

@@ -18,7 +18,7 @@ twinsite_library(
  model/our_resources.cpp model/quoting.cpp model/reach.cpp model/references.cpp model/refuge.cpp model/scores.cpp model/split_marker.cpp
     model/spread.cpp model/state.cpp model/stated_names.cpp model/times.cpp model/topology.cpp model/utilization.cpp
     model/vm_mark.cpp model/xml.cpp
-    predict/vms_left.cpp predict/capacity.cpp predict/failure.cpp predict/home_capacity.cpp predict/normal_load.cpp
+    predict/vms_left.cpp predict/capacity.cpp predict/failure.cpp predict/normal_load.cpp
     predict/packing.cpp predict/partitions.cpp predict/vm_placement.cpp predict/what_if.cpp
     render/cib.cpp render/cib_builder.cpp render/cib_fencing.cpp render/cib_health.cpp render/cib_lun.cpp render/cib_remote.cpp render/cib_vm.cpp
     render/cib_window.cpp render/corosync_file.cpp render/crmsh_text.cpp render/drbd_file.cpp render/pcs_script.cpp render/sbd_file.cpp

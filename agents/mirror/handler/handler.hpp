@@ -25,7 +25,7 @@ public:
     using WallClock = std::function<UnixTime()>;
 
     struct Adapters {
-        Mirror& mirror;
+        LocalReplica& mirror;
         process::CommandRunner& runner;
         Clock& clock;
         WallClock now;

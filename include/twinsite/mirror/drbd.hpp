@@ -17,13 +17,13 @@ namespace twinsite::mirror {
 /// DRBD's block device major (Linux Documentation/admin-guide/devices.txt).
 inline constexpr int drbd_major = 147;
 
-/// What a mirror can be asked and told. Every call is bounded by DEADLINE.
-class Mirror {
+/// What this node's half of a mirror can be asked and told. Every call is bounded by DEADLINE.
+class LocalReplica {
 public:
-    Mirror() = default;
-    Mirror(const Mirror&) = delete;
-    Mirror& operator=(const Mirror&) = delete;
-    virtual ~Mirror() = default;
+    LocalReplica() = default;
+    LocalReplica(const LocalReplica&) = delete;
+    LocalReplica& operator=(const LocalReplica&) = delete;
+    virtual ~LocalReplica() = default;
 
     /// Never loads the module, never changes anything. Errors mean that the state is unknown. When
     /// the kernel does not answer drbdsetup in time, 8.4 is read from /proc/drbd: what that shows
@@ -65,7 +65,7 @@ public:
 /// code", which says nothing, and breaks a parse error in two: the first half names the file.
 std::string what_went_wrong(const process::Output& output);
 
-class Drbd final : public Mirror {
+class Drbd final : public LocalReplica {
 public:
     struct Paths {
         std::filesystem::path proc_drbd = "/proc/drbd";

@@ -58,12 +58,9 @@ struct CapacityReport {
 
 CapacityReport capacity(const Topology& topology);
 
-/// home-does-not-fit: VMs that do not run at home even when nothing fails. Nothing is said while
-/// the memory of a compute node is not stated.
-std::vector<Finding> check_home_capacity(const Topology& topology);
-
-/// The same, and host-loss-does-not-fit, host-loss-leaves-site, site-loss-does-not-fit,
-/// largest-vm-exceeds-reserve.
+/// home-does-not-fit (VMs that do not run at home even when nothing fails), host-loss-does-not-fit,
+/// host-loss-leaves-site, site-loss-does-not-fit, largest-vm-exceeds-reserve. Nothing is said of
+/// memory while that of a compute node is not stated.
 std::vector<Finding> check_capacity(const Topology& topology);
 
 } // namespace twinsite::site

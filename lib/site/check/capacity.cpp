@@ -1,7 +1,9 @@
-// What is said of the losses that do not fit.
+// The findings on VMs that do not fit: at home, or after a loss.
 #include "lib/site/model/reach.hpp"
+#include "lib/site/model/spread.hpp"
 #include "lib/site/predict/normal_load.hpp"
 
+#include <twinsite/base/text.hpp>
 #include <twinsite/site/capacity.hpp>
 
 #include <fmt/format.h>
@@ -11,6 +13,91 @@
 namespace twinsite::site {
 
 namespace {
+
+/// What SITE's own hosts offer, and what its VMs need.
+struct Demand {
+    std::vector<std::int64_t> room;
+    std::vector<std::int64_t> needs;
+    std::int64_t room_mib = 0;
+    std::int64_t needed_mib = 0;
+};
+
+Demand demand_of(const Topology& topology, std::string_view site) {
+    Demand demand;
+    for (const Node& node : topology.nodes) {
+        if (node.compute && node.site == site) {
+            demand.room.push_back(node.usable_mib());
+            demand.room_mib += node.usable_mib();
+        }
+    }
+    for (const Vm& vm : topology.vms) {
+        if (vm.home == site) {
+            demand.needs.push_back(vm.memory_mib);
+            demand.needed_mib += vm.memory_mib;
+        }
+    }
+    return demand;
+}
+
+/// "big (20000 MiB) runs in rz2, huge (90000 MiB) nowhere", the first few.
+std::string told(const Topology& topology, const std::vector<std::size_t>& strays,
+                 const std::vector<std::string>& hosts) {
+    constexpr std::size_t most = 3;
+    std::vector<std::string> words;
+    for (std::size_t i = 0; i < std::min(strays.size(), most); ++i) {
+        const Vm& vm = topology.vms[strays[i]];
+        const Node* node = topology.node(hosts[strays[i]]);
+        words.push_back(
+            fmt::format("{} ({} MiB) {}", vm.name, vm.memory_mib,
+                        node == nullptr ? "runs nowhere" : fmt::format("runs in {}", node->site)));
+    }
+    if (strays.size() > most) {
+        words.push_back(fmt::format("and {} more", strays.size() - most));
+    }
+    return join(words, ", ");
+}
+
+std::string proof(const Demand& demand) {
+    switch (pack(demand.needs, demand.room)) {
+    case Packing::impossible:
+        return fmt::format("that is proven ({} MiB needed, {} MiB there)", demand.needed_mib,
+                           demand.room_mib);
+    case Packing::no_plan_found:
+        return fmt::format("no plan was found ({} MiB needed, {} MiB there)", demand.needed_mib,
+                           demand.room_mib);
+    case Packing::fits:
+        break;
+    }
+    return "there is a plan, but Pacemaker would not find it";
+}
+
+/// The normal state is not one.
+void check_homes(const Topology& topology, std::vector<Finding>& findings) {
+    if (std::any_of(topology.nodes.begin(), topology.nodes.end(),
+                    [](const Node& node) { return node.compute && node.memory_mib == 0; })) {
+        return;
+    }
+    const auto hosts = normal_hosts(topology);
+    for (const std::string& site : topology.sites) {
+        std::vector<std::size_t> strays;
+        for (std::size_t i = 0; i < hosts.size(); ++i) {
+            const Node* node = topology.node(hosts[i]);
+            if (topology.vms[i].home == site && (node == nullptr || node->site != site)) {
+                strays.push_back(i);
+            }
+        }
+        if (!strays.empty()) {
+            findings.push_back(
+                {"home-does-not-fit", Severity::error, fmt::format("/sites/{}", site),
+                 fmt::format("the VMs at home in {} do not all fit on its hosts even when nothing "
+                             "fails: {}; {}",
+                             site, told(topology, strays, hosts), proof(demand_of(topology, site))),
+                 fmt::format("Add memory or a host in {}, give VMs another home, or choose their "
+                             "\"host\".",
+                             site)});
+        }
+    }
+}
 
 std::string proof(const LossReport& loss) {
     if (!loss.reason.empty()) {
@@ -125,7 +212,8 @@ void check_cpus(const Topology& topology, const std::string& site, std::vector<F
 } // namespace
 
 std::vector<Finding> check_capacity(const Topology& topology) {
-    std::vector<Finding> findings = check_home_capacity(topology);
+    std::vector<Finding> findings;
+    check_homes(topology, findings);
     if (topology.policy.cpu_overcommit > 0) {
         for (const std::string& site : topology.sites) {
             check_cpus(topology, site, findings);

@@ -9,7 +9,7 @@
 
 namespace twinsite::testing {
 
-class FakeMirror final : public mirror::Mirror {
+class FakeMirror final : public mirror::LocalReplica {
 public:
     /// What bring_up leaves behind.
     mirror::Observation when_up;
