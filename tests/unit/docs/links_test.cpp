@@ -1,4 +1,4 @@
-// No link of the pages is dead, and what the sources name in docs/ is there.
+// No link of the pages is dead, no line too long, and what the sources name in docs/ is there.
 #include <twinsite/base/file.hpp>
 #include <twinsite/base/text.hpp>
 
@@ -89,6 +89,23 @@ TEST(Docs, have_no_dead_link) {
             const fs::path target = hash == 0 ? page : page.parent_path() / link.substr(0, hash);
             ASSERT_TRUE(fs::exists(target));
             EXPECT_TRUE(hash == link.size() || has_heading(target, link.substr(hash + 1)));
+        }
+    }
+}
+
+/// Tables, samples and pictures cannot be broken.
+TEST(Docs, keep_to_100_columns) {
+    for (const fs::path& page : pages()) {
+        const std::string text = text_of(page);
+        bool in_sample = false;
+        for (const std::string_view line : lines(text)) {
+            in_sample = in_sample != trim(line).starts_with("```");
+            if (in_sample || trim(line).starts_with('|') || line.starts_with("    ") ||
+                line.starts_with("![")) {
+                continue;
+            }
+            const auto begins_a_character = [](unsigned char c) { return (c & 0xC0U) != 0x80U; };
+            EXPECT_LE(std::ranges::count_if(line, begins_a_character), 100) << page << ": " << line;
         }
     }
 }
