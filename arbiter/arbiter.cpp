@@ -134,9 +134,11 @@ void Arbiter::turn() {
         if (condemned_) {
             return;
         }
-        log::notice("back after an earlier start of this host was fenced");
-        answer = adapters_.witness.commit(return_to_life(answer->state, plan_.own, presence()),
-                                          deadline);
+        if (!stays_fenced(plan_.hosts, standing(), answer->state)) {
+            log::notice("back after an earlier start of this host was fenced");
+            answer = adapters_.witness.commit(return_to_life(answer->state, plan_.own, presence()),
+                                              deadline);
+        }
     }
     if (!answer) {
         if (witness_error_ != answer.error().message) {

@@ -99,4 +99,10 @@ Judgement judge(const Hosts& hosts, const Standing& here, const WitnessState& se
     return judgement;
 }
 
+bool stays_fenced(const Hosts& hosts, const Standing& here, const WitnessState& seen) {
+    const std::string site = hosts.site_of(here.host);
+    return !here.quorate && !here.was_quorate &&
+           contest(hosts, here, seen, site, seen.lead(hosts, site), {}).right == Right::lost;
+}
+
 } // namespace twinsite::arbiter

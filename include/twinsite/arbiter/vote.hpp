@@ -45,4 +45,9 @@ struct Judgement {
 Judgement judge(const Hosts& hosts, const Standing& here, const WitnessState& seen,
                 const Waits& waits = {});
 
+/// A host whose earlier start was fenced leaves that on record for as long as it cannot serve: it
+/// has had no quorum yet, and its site goes on without it. The others may still need the proof to
+/// take over its LUNs. To them it is like a start that does not reach the witness.
+bool stays_fenced(const Hosts& hosts, const Standing& here, const WitnessState& seen);
+
 } // namespace twinsite::arbiter

@@ -160,6 +160,8 @@ void World::turn(Host& host) {
                 heard(host, sent, seen);
             } else if (must_end(seen, host.name, presence.boot)) {
                 end(host, "is condemned and ends itself");
+            } else if (stays_fenced(sites_, standing_of(host), seen)) {
+                heard(host, sent, seen);
             } else {
                 ask(
                     host,

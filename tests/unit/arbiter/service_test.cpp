@@ -118,6 +118,36 @@ TEST_F(Service, a_condemned_host_ends_itself_and_its_next_start_does_not) {
     EXPECT_FALSE(shared.read().condemned.contains("a1"));
 }
 
+/// Its LUN is promoted only when its guests have been stopped, and that can outlast its reboot.
+TEST_F(Service, a_fenced_host_that_boots_into_a_cut_leaves_its_lun_to_the_others) {
+    trust();
+    a1.join("1.8", {1, 2, 4});
+    a1.turn();
+    ASSERT_EQ(proof(a1, {"condemn", "b1"}), Proof::given);
+    ASSERT_EQ(proof(a1, {"off", "b1"}), Proof::given);
+
+    FakeDevice device;
+    device.members = {"3.12", {3}};
+    device.has_quorum = false;
+    FakeWitness witness(shared, "b1");
+    Arbiter next(plan_for("b1"), "another boot", b1.scratch.path() / "witness",
+                 {device, witness, clock});
+    ASSERT_TRUE(next.look());
+    next.turn();
+    ASSERT_TRUE(next.vote());
+    EXPECT_EQ(device.votes, std::vector{false});
+    EXPECT_EQ(next.answer({"promote", "blue", "60000"}).proof, Proof::refused);
+    a1.turn();
+    EXPECT_EQ(proof(a1, {"promote", "blue", "60000"}), Proof::given);
+
+    device.members = {"1.16", {1, 2, 3, 4}};
+    device.has_quorum = true;
+    ASSERT_TRUE(next.look());
+    next.turn();
+    EXPECT_FALSE(shared.read().is_dead("b1"));
+    EXPECT_TRUE(shared.read().present.contains("b1"));
+}
+
 TEST_F(Service, a_witness_that_was_set_up_anew_proves_nothing_about_luns) {
     trust();
     a1.join("1.8", {1, 2});
