@@ -25,8 +25,11 @@ Story::Story(Stage& stage)
 
 void Story::place(const std::string& guest, const std::string& node) {
     if (stage().heard_on(guest) != node) {
-        run(node, fmt::format("crm_resource -r vm_{0} --move --node {1} && crm_resource --wait && "
-                              "crm_resource -r vm_{0} --clear",
+        // After the last event it may be on its way there, and could not be moved then.
+        run(node, fmt::format("crm_resource --wait && "
+                              "if [ \"$(crm_resource -Q -r vm_{0} --locate)\" != {1} ]; then "
+                              "crm_resource -r vm_{0} --move --node {1} && crm_resource --wait && "
+                              "crm_resource -r vm_{0} --clear; fi",
                               guest, node));
         await_home(*this, seconds(60));
     }
