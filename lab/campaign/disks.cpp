@@ -11,7 +11,7 @@ namespace twinsite::lab {
 namespace {
 
 /// lab/twinsite_lab/layout.py: a guest's slice; lab/guest/counter.S: the counter's sector in it.
-constexpr std::streamoff slice = 1024 * 1024;
+constexpr std::streamoff slice = std::streamoff{1024} * 1024;
 constexpr std::streamoff sector = 512;
 
 std::optional<std::uint64_t> counter_on(const std::filesystem::path& disk, unsigned slot) {

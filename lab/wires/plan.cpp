@@ -66,6 +66,7 @@ Result<std::unique_ptr<Station>> station_of(const Json& entry, const Port& port,
 
 } // namespace
 
+// NOLINTBEGIN(clang-analyzer-cplusplus.NewDeleteLeaks): it loses a unique_ptr that TRY hands on
 Result<std::unique_ptr<Switch>> build_switch(const std::filesystem::path& file) {
     const std::string text = TRY(read_file(file));
     try {
@@ -84,5 +85,6 @@ Result<std::unique_ptr<Switch>> build_switch(const std::filesystem::path& file) 
         return fail(ErrorKind::invalid_config, fmt::format("{}: {}", file.string(), error.what()));
     }
 }
+// NOLINTEND(clang-analyzer-cplusplus.NewDeleteLeaks)
 
 } // namespace twinsite::wires

@@ -52,7 +52,7 @@ std::filesystem::path many_luns() {
             topology["vms"]["on-" + name] = guest;
         }
     }
-    const auto path = std::filesystem::temp_directory_path() / "twinsite-many-luns.json";
+    auto path = std::filesystem::temp_directory_path() / "twinsite-many-luns.json";
     EXPECT_TRUE(replace_file(path, topology.dump(2)));
     return path;
 }

@@ -51,7 +51,7 @@ void OnThinPools::SetUp() {
 
 std::string interrupt(Script& script, const std::string& arguments, const std::string& step,
                       const std::string& meanwhile, const std::string& words) {
-    const std::string said = script.run(
+    std::string said = script.run(
         admin, fmt::format("/lab/source/at-step '{}' '{}' twinsite {}", step, meanwhile, arguments),
         seconds(600));
     script.tell(

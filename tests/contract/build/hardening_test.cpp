@@ -13,10 +13,8 @@
 namespace twinsite {
 namespace {
 
-using ::testing::AnyOf;
 using ::testing::ContainsRegex;
 using ::testing::HasSubstr;
-using ::testing::Not;
 
 std::vector<std::string> installed_programs() {
     std::vector<std::string> programs;

@@ -189,7 +189,7 @@ TEST_P(PacemakerScenario, pacemaker_agrees) {
 /// Five hosts in each site, so that there is a choice.
 site::Topology wide_topology() {
     site::Topology topology = example_topology();
-    for (const std::size_t plain : {1, 3}) {
+    for (const std::size_t plain : {1U, 3U}) {
         for (int number = 1; number <= 3; ++number) {
             site::Node node = topology.nodes[plain];
             node.name += std::to_string(number);

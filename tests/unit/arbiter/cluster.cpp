@@ -156,11 +156,9 @@ void World::turn(Host& host) {
             return std::optional(renew(name, presence));
         },
         [this, &host, sent, presence](bool done, const WitnessState& seen) {
-            if (done) {
-                heard(host, sent, seen);
-            } else if (must_end(seen, host.name, presence.boot)) {
+            if (!done && must_end(seen, host.name, presence.boot)) {
                 end(host, "is condemned and ends itself");
-            } else if (stays_fenced(sites_, standing_of(host), seen)) {
+            } else if (done || stays_fenced(sites_, standing_of(host), seen)) {
                 heard(host, sent, seen);
             } else {
                 ask(

@@ -6,7 +6,7 @@
 
 namespace twinsite::arbiter::model {
 
-World::World(std::map<std::string, int> hosts_by_site, unsigned seed, Timing timing)
+World::World(const std::map<std::string, int>& hosts_by_site, unsigned seed, Timing timing)
     : timing_(timing)
     , dice_(seed) {
     for (const auto& [site, count] : hosts_by_site) {

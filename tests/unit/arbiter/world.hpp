@@ -116,7 +116,7 @@ struct Lun {
 
 class World {
 public:
-    World(std::map<std::string, int> hosts_by_site, unsigned seed, Timing timing = {});
+    World(const std::map<std::string, int>& hosts_by_site, unsigned seed, Timing timing = {});
 
     void run(Time duration);
 

@@ -47,7 +47,7 @@ std::string notes_of(const Json& rule, bool required) {
     }
     std::vector<std::string> words;
     for (const Json& word : rule.value("enum", Json::array())) {
-        if (word != "") {
+        if (word != Json("")) {
             words.push_back(in_words(word));
         }
     }

@@ -172,7 +172,7 @@ TEST_F(Watching, a_storm_of_events_costs_few_checks) {
     }
     std::deque<int> running;
     for (int ms = 0; ms < 60'000; ++ms, now += 1ms) {
-        list.doubt(std::to_string(dice() % (2 * resources)), now); // half of them are nobody's
+        list.doubt(std::to_string(dice() % (2UL * resources)), now); // half of them are nobody's
         if (const int call = begin_check(); call != 0) {
             running.push_back(call);
         }

@@ -24,7 +24,7 @@ TEST_F(Look, tells_new_metadata_from_data) {
         "7A5E0F0D2C3B4A58:0000000000000000:0000000000000000:0000000000000000:1:1:0:0:0:0:0\n";
     struct Row {
         process::Output said;
-        Copy copy;
+        Copy copy{};
     };
     for (const Row& row :
          {Row{{.exit_code = 0, .out = fresh, .err = {}}, Copy::fresh},

@@ -135,6 +135,7 @@ TEST(DiskDrift, tells_what_a_start_from_the_file_would_get_wrong) {
     for (const Case& one : cases) {
         const auto drift = disk_drift(one.file, one.live);
         std::vector<DriftKind> kinds;
+        kinds.reserve(drift.size());
         for (const DiskDrift& disk : drift) {
             kinds.push_back(disk.kind);
         }
@@ -165,7 +166,7 @@ protected:
         return text;
     }
     std::filesystem::path add(const char* name, const std::string& text, int age) {
-        const auto path = scratch.write(name, text);
+        auto path = scratch.write(name, text);
         std::filesystem::last_write_time(path, now - std::chrono::seconds(age));
         return path;
     }
