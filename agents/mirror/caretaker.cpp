@@ -167,7 +167,7 @@ std::vector<std::string> LocalCaretaker::look_after(const Observation& seen, con
                                                     const Deadline& deadline) {
     const Options options = noted_options();
     std::vector<std::string> warnings{
-        pool_warning(options, deadline), link_warning(seen),
+        pool_warning(options, seen, deadline), link_warning(seen),
         behind_warning(options, seen, deadline),
         keep_handler_file(seen, resource_, folders_, runner_, deadline.within(clock_, timeout))};
     tell_users(seen, warnings.front());

@@ -124,13 +124,15 @@ private:
                                  const Deadline& deadline);
     std::string verify_warning(Memory memory, const Observation& seen, const Assessment& now,
                                const Deadline& deadline);
-    std::string pool_warning(const Options& options, const Deadline& deadline) const;
+    std::string pool_warning(const Options& options, const Observation& seen,
+                             const Deadline& deadline) const;
     [[nodiscard]] std::string judge(const std::string& disk, const block::PoolFill& pool) const;
     std::string link_warning(const Observation& seen) const;
     void tell_users(const Observation& seen, const std::string& pool);
     std::string behind_warning(const Options& options, const Observation& seen,
                                const Deadline& deadline);
     [[nodiscard]] Options noted_options() const;
+    [[nodiscard]] std::vector<std::string> lost_disks(const Observation& seen) const;
     [[nodiscard]] std::string missing_since_contact(const Observation& seen) const;
     std::string unsent_warning(const Memory& memory, const Observation& seen,
                                const Deadline& deadline);

@@ -24,6 +24,17 @@ namespace {
 constexpr Milliseconds timeout{3000};
 constexpr std::size_t socket_table_limit = 4UL * 1024UL * 1024UL;
 
+/// In the note of the options: the kernel has forgotten this disk.
+constexpr char detached_mark = '-';
+
+std::string note_of_options(const Folders& folders, const std::string& resource) {
+    return read_file(RunState(folders.run, resource).options(), 65536).value_or("");
+}
+
+bool is_lost(const Volume& volume) {
+    return !volume.client && volume.disk <= Disk::failed;
+}
+
 int minute_of_day(UnixTime at) {
     const std::time_t time = at;
     std::tm broken{};
@@ -55,6 +66,11 @@ void LocalCaretaker::note_options(const Options& options) {
     for (const std::string& disk : options.disks) {
         text += disk + "\n";
     }
+    for (const std::string& disk : noted_options().disks) {
+        if (std::ranges::find(options.disks, disk) == options.disks.end()) {
+            text += detached_mark + disk + "\n";
+        }
+    }
     if (const auto noted = replace_file(RunState(folders_.run, resource_).options(), text);
         !noted) {
         log::warning("{}", noted.error().message);
@@ -71,7 +87,7 @@ bool LocalCaretaker::knows_options(const Observation& seen) const {
 
 Options LocalCaretaker::noted_options() const {
     Options options;
-    const auto text = read_file(RunState(folders_.run, resource_).options(), 65536).value_or("");
+    const auto text = note_of_options(folders_, resource_);
     const auto all = lines(text);
     const auto words = all.empty() ? std::vector<std::string>{} : split(all[0]);
     if (words.size() == 2) {
@@ -79,15 +95,34 @@ Options LocalCaretaker::noted_options() const {
         options.port = static_cast<unsigned>(parse_integer(words[1], 0, 65535).value_or(0));
     }
     for (std::size_t i = 1; i < all.size(); ++i) {
-        options.disks.emplace_back(all[i]);
+        if (!all[i].starts_with(detached_mark)) {
+            options.disks.emplace_back(all[i]);
+        }
     }
     return options;
 }
 
-std::string LocalCaretaker::pool_warning(const Options& options, const Deadline& deadline) const {
+std::vector<std::string> LocalCaretaker::lost_disks(const Observation& seen) const {
+    std::vector<std::string> disks;
+    if (std::ranges::none_of(seen.volumes, is_lost)) {
+        return disks;
+    }
+    const auto text = note_of_options(folders_, resource_);
+    for (const std::string_view line : lines(text)) {
+        if (line.starts_with(detached_mark)) {
+            disks.emplace_back(line.substr(1));
+        }
+    }
+    return disks;
+}
+
+std::string LocalCaretaker::pool_warning(const Options& options, const Observation& seen,
+                                         const Deadline& deadline) const {
+    std::vector<std::string> disks = lost_disks(seen); // a full pool may be why they are lost
+    disks.insert(disks.end(), options.disks.begin(), options.disks.end());
     std::string first;
     std::optional<unsigned> fullest;
-    for (const std::string& disk : options.disks) {
+    for (const std::string& disk : disks) {
         const auto pool = block::pool_below(disk);
         if (!pool) {
             log::info("{}: {}", resource_, pool.error().message);
@@ -122,9 +157,10 @@ std::string LocalCaretaker::judge(const std::string& disk, const block::PoolFill
 /// The target on a mirror's device cannot see what is below it.
 void LocalCaretaker::tell_users(const Observation& seen, const std::string& pool) {
     for (const Volume& volume : seen.volumes) {
-        const bool lost = !volume.client && volume.disk <= Disk::failed;
         const std::string warning =
-            lost ? fmt::format("the mirror's own disk is lost ({})", to_string(volume.disk)) : pool;
+            is_lost(volume)
+                ? fmt::format("the mirror's own disk is lost ({})", to_string(volume.disk))
+                : pool;
         const auto number = fmt::format("{}:{}", drbd_major, volume.minor);
         if (const auto noted = block::note_warning(folders_.devices, number, warning); !noted) {
             log::info("{}: {}", resource_, noted.error().message);
