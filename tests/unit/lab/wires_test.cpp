@@ -118,7 +118,7 @@ TEST(WireFrames, a_long_answer_goes_in_fragments) {
     std::size_t carried = 0;
     for (const Frame& frame : frames) {
         EXPECT_LE(frame.size(), 1514U);
-        const std::size_t place = (frame[20] << 8U | frame[21]) & 0x1fffU;
+        const std::size_t place = (unsigned{frame[20]} << 8U | frame[21]) & 0x1fffU;
         EXPECT_EQ(place * 8, carried);
         carried += frame.size() - 34;
         EXPECT_EQ((frame[20] & 0x20U) != 0, carried < 3008) << "more follow";

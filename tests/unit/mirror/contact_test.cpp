@@ -15,7 +15,7 @@ namespace {
 
 using ::testing::HasSubstr;
 
-quorum::Ring ring(std::vector<std::uint32_t> nodes) {
+quorum::Ring ring(const std::vector<std::uint32_t>& nodes) {
     quorum::Ring made{.expected = 4};
     for (const std::uint32_t node : nodes) {
         made.members.push_back({node, 1});

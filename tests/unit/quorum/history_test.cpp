@@ -11,7 +11,7 @@ TimePoint at(int seconds) {
     return TimePoint(std::chrono::seconds(seconds));
 }
 
-Ring ring(std::vector<std::uint32_t> nodes) {
+Ring ring(const std::vector<std::uint32_t>& nodes) {
     Ring made{.expected = 4};
     for (const std::uint32_t node : nodes) {
         made.members.push_back({node, 1});

@@ -19,9 +19,7 @@
 namespace twinsite::site {
 namespace {
 
-using ::testing::ElementsAre;
 using ::testing::HasSubstr;
-using ::testing::IsEmpty;
 using ::testing::Not;
 
 const Bmc ipmi{.address = "10.77.3.12",

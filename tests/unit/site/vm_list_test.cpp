@@ -82,9 +82,9 @@ TEST_F(VmList, has_every_vm_with_what_is_known) {
 
 TEST_F(VmList, knows_since_when_a_vm_is_where_it_runs) {
     const struct {
-        const char* node;
-        const char* operation;
-        const char* code;
+        const char* node = "";
+        const char* operation = "";
+        const char* code = "";
         std::optional<std::int64_t> since;
     } cases[]{{"rz2-b", "start", "0", 1790000000},
               {"rz2-b", "migrate_from", "0", 1790000000},

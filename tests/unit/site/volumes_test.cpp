@@ -18,7 +18,6 @@ namespace {
 using ::testing::ElementsAre;
 using ::testing::HasSubstr;
 using ::testing::IsEmpty;
-using ::testing::Not;
 
 const std::string only_disk =
     R"("nodes": { "rz1-a": "/dev/ubda", "rz2-a": "/dev/ubda" }, "device": "/dev/drbd0", )";

@@ -7,7 +7,6 @@
 namespace twinsite::target {
 namespace {
 
-using ::testing::ElementsAre;
 using testing::FakeLioTree;
 using ::testing::HasSubstr;
 using ::testing::IsEmpty;
