@@ -39,8 +39,10 @@ if(TWINSITE_TESTS OR TWINSITE_INSTALL_LAB)
   add_subdirectory(lab)
 endif()
 
-# What the lab needs: everything that is installed, and the lab's own programs. No test.
+# What the lab needs: everything that is installed, and the lab's own programs. No test, and not the two that have verbs
+# of their own.
 get_property(all_programs GLOBAL PROPERTY TWINSITE_PROGRAMS)
+list(REMOVE_ITEM all_programs twinsite_campaign twinsite_rehearse)
 add_custom_target(programs)
 add_dependencies(programs manual ${all_programs})
 
