@@ -67,9 +67,10 @@ function(twinsite_library name)
     PUBLIC twinsite_options tl::expected ${ARG_LINK}
     PRIVATE fmt::fmt ${ARG_PRIVATE})
   target_precompile_headers(twinsite_${name} REUSE_FROM twinsite_headers)
-  # Which C library brings -pthread, and so cannot use them, differs between distributions.
+  # A C library's flags can rule them out, and differ between distributions. The usual one is -pthread, whose _REENTRANT
+  # means nothing to glibc any more (feature_test_macros(7)).
   if(ARG_PRIVATE MATCHES PkgConfig::)
-    target_compile_options(twinsite_${name} PRIVATE -Wno-error=invalid-pch)
+    target_compile_options(twinsite_${name} PRIVATE -U_REENTRANT -Wno-error=invalid-pch)
   endif()
 endfunction()
 
