@@ -11,7 +11,7 @@
 #include <twinsite/cluster/configuration.hpp>
 #include <twinsite/config/edit.hpp>
 #include <twinsite/deploy/plan.hpp>
-#include <twinsite/site/check_domain.hpp>
+#include <twinsite/site/domain.hpp>
 #include <twinsite/site/ids.hpp>
 
 #include <fmt/format.h>

@@ -1,7 +1,7 @@
 #include "cli/named_disk.hpp"
 
 #include <twinsite/base/text.hpp>
-#include <twinsite/site/check_domain.hpp>
+#include <twinsite/site/domain.hpp>
 
 #include <vector>
 

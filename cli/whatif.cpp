@@ -6,6 +6,7 @@
 #include <twinsite/base/table.hpp>
 #include <twinsite/base/text.hpp>
 #include <twinsite/site/capacity.hpp>
+#include <twinsite/site/check.hpp>
 #include <twinsite/site/times.hpp>
 #include <twinsite/site/what_if.hpp>
 

@@ -2,7 +2,7 @@
 #pragma once
 
 #include <twinsite/base/result.hpp>
-#include <twinsite/site/check_domain.hpp>
+#include <twinsite/site/domain.hpp>
 
 #include <string>
 #include <vector>

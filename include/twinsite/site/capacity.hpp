@@ -1,7 +1,6 @@
 // Does everything still fit when a host or a site is lost? Proofs told apart from heuristics.
 #pragma once
 
-#include <twinsite/site/finding.hpp>
 #include <twinsite/site/topology.hpp>
 
 #include <cstdint>
@@ -57,10 +56,5 @@ struct CapacityReport {
 };
 
 CapacityReport capacity(const Topology& topology);
-
-/// home-does-not-fit (VMs that do not run at home even when nothing fails), host-loss-does-not-fit,
-/// host-loss-leaves-site, site-loss-does-not-fit, largest-vm-exceeds-reserve. Nothing is said of
-/// memory while that of a compute node is not stated.
-std::vector<Finding> check_capacity(const Topology& topology);
 
 } // namespace twinsite::site

@@ -25,6 +25,11 @@ std::vector<Finding> check_placement(const Topology& topology);
 /// neither authenticated nor encrypted on the wire.
 std::vector<Finding> check_votes(const Topology& topology);
 
+/// home-does-not-fit (VMs that do not run at home even when nothing fails), host-loss-does-not-fit,
+/// host-loss-leaves-site, site-loss-does-not-fit, largest-vm-exceeds-reserve. Nothing is said of
+/// memory while that of a compute node is not stated.
+std::vector<Finding> check_capacity(const Topology& topology);
+
 /// All of the above, sorted by severity.
 std::vector<Finding> check(const Topology& topology);
 

@@ -3,11 +3,15 @@
 
 #include <twinsite/site/xml.hpp>
 
+#include <array>
 #include <map>
 #include <string>
 #include <string_view>
 
 namespace twinsite::site {
+
+/// 3.0.2 is {3, 0, 2}.
+using PacemakerVersion = std::array<int, 3>;
 
 using Values = std::map<std::string, std::string, std::less<>>;
 

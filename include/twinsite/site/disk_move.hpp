@@ -2,8 +2,8 @@
 #pragma once
 
 #include <twinsite/base/result.hpp>
-#include <twinsite/site/check_domain.hpp>
 #include <twinsite/site/cib_values.hpp>
+#include <twinsite/site/domain.hpp>
 
 #include <optional>
 #include <string>

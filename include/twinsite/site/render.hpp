@@ -1,10 +1,10 @@
 // What the topology asks of Pacemaker, Corosync, DRBD and sbd. Pure.
 #pragma once
 
+#include <twinsite/site/cib_values.hpp>
 #include <twinsite/site/topology.hpp>
 #include <twinsite/site/xml.hpp>
 
-#include <array>
 #include <functional>
 #include <string>
 #include <string_view>
@@ -12,9 +12,6 @@
 namespace twinsite::site {
 
 // The cluster's configuration as Pacemaker takes it.
-
-/// 3.0.2 is {3, 0, 2}.
-using PacemakerVersion = std::array<int, 3>;
 
 /// A whole, valid CIB (schema pacemaker-3.9) that holds what the topology asks for and nothing
 /// else. The same topology gives the same text.

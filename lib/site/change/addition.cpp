@@ -1,6 +1,6 @@
 #include <twinsite/base/text.hpp>
 #include <twinsite/site/addition.hpp>
-#include <twinsite/site/check_domain.hpp>
+#include <twinsite/site/domain.hpp>
 
 #include <fmt/format.h>
 

@@ -5,6 +5,7 @@
 
 #include <twinsite/base/text.hpp>
 #include <twinsite/site/capacity.hpp>
+#include <twinsite/site/check.hpp>
 
 #include <fmt/format.h>
 

@@ -1,7 +1,6 @@
 #include "lib/site/check/power.hpp"
 
 #include <twinsite/base/text.hpp>
-#include <twinsite/site/capacity.hpp>
 #include <twinsite/site/check.hpp>
 
 #include <fmt/format.h>

@@ -3,7 +3,6 @@
 
 #include <twinsite/base/result.hpp>
 #include <twinsite/site/cib_values.hpp>
-#include <twinsite/site/render.hpp>
 #include <twinsite/site/xml.hpp>
 
 #include <cstdint>

@@ -1,5 +1,5 @@
 #include <twinsite/base/text.hpp>
-#include <twinsite/site/check_domain.hpp>
+#include <twinsite/site/domain.hpp>
 #include <twinsite/site/ids.hpp>
 #include <twinsite/site/vm_list.hpp>
 

@@ -43,15 +43,31 @@ const std::map<std::string_view, Names> libraries{
     {"backup", {"base", "deploy", "site"}},
 };
 
-/// The folders of lib/site, and whose private headers each includes besides its own.
+/// The folders of lib/site, and whose headers each includes besides its own.
 const std::map<std::string_view, Names> site_folders{
     {"model", {}},
     {"render", {"model"}},
     {"predict", {"model"}},
     {"status", {"model"}},
     {"check", {"model", "predict", "status"}},
-    {"change", {"model"}},
+    {"change", {"model", "check", "predict", "status"}},
     {"importing", {"model", "render"}},
+};
+
+/// The public headers of each of these folders: include/twinsite/site has them side by side.
+const std::map<std::string_view, Names> site_headers{
+    {"model",
+     {"cib_values", "corosync_text", "domain", "finding", "ids", "load", "quorum", "split_marker",
+      "state", "times", "topology", "topology_field", "topology_fields", "utilization", "vm_mark",
+      "xml"}},
+    {"render", {"render"}},
+    {"predict", {"capacity", "what_if"}},
+    {"status", {"site_map", "vm_list"}},
+    {"check", {"check", "check_domain", "check_live"}},
+    {"change",
+     {"addition", "balance", "change", "disk_move", "domain_like", "drain", "go_live", "move",
+      "resolve"}},
+    {"importing", {"import"}},
 };
 
 /// What the headers of a C library begin with, and the only folders that include them.
@@ -139,8 +155,22 @@ TEST(Layering, a_library_uses_those_below_it) {
     }
 }
 
-/// "b" of "lib/site/b/c.hpp", else empty.
+std::string_view site_folder_behind(std::string_view public_header) {
+    const std::string name = fs::path(public_header).stem();
+    for (const auto& [folder, headers] : site_headers) {
+        if (std::ranges::find(headers, name) != headers.end()) {
+            return folder;
+        }
+    }
+    ADD_FAILURE() << "site_headers does not say which folder " << public_header << " belongs to";
+    return {};
+}
+
+/// "b" of "lib/site/b/c.hpp" and of the public headers of that folder, else empty.
 std::string_view site_folder_of(std::string_view file) {
+    if (is_below(file, "include/twinsite/site") || is_below(file, "twinsite/site")) {
+        return site_folder_behind(file);
+    }
     constexpr std::string_view site = "lib/site";
     if (!is_below(file, site)) {
         return {};
@@ -153,7 +183,7 @@ TEST(Layering, lib_site_has_no_arrow_upwards) {
     for (const auto& [file, header] : includes()) {
         const auto user = site_folder_of(file);
         const auto used = site_folder_of(header);
-        if (used.empty() || user == used) {
+        if (user.empty() || used.empty() || user == used) {
             continue;
         }
         const auto row = site_folders.find(user);

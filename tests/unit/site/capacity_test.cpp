@@ -1,6 +1,7 @@
 #include "tests/support/topologies.hpp"
 
 #include <twinsite/site/capacity.hpp>
+#include <twinsite/site/check.hpp>
 
 #include <gtest/gtest.h>
 

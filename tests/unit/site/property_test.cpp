@@ -1,6 +1,7 @@
 // What holds for every topology: random ones, from fixed seeds.
 #include <twinsite/site/capacity.hpp>
 #include <twinsite/site/change.hpp>
+#include <twinsite/site/check.hpp>
 #include <twinsite/site/import.hpp>
 #include <twinsite/site/render.hpp>
 #include <twinsite/site/what_if.hpp>

@@ -1,0 +1,176 @@
+#include "lib/site/model/domain_elements.hpp"
+
+#include <twinsite/base/data_size.hpp>
+#include <twinsite/base/text.hpp>
+#include <twinsite/site/domain.hpp>
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+namespace twinsite::site {
+
+namespace {
+
+/// "iqn.2026-11.example:red/0" is what libvirt and qemu call LUN 0 of that target.
+bool is_network_disk_of(const Xml& source, const Disk& disk) {
+    const auto& [lun, volume] = disk;
+    const Xml* host = source.child("host");
+    const std::string port = host == nullptr ? "" : std::string(host->get("port"));
+    const auto portals = lun.addresses();
+    return source.get("protocol") == "iscsi" &&
+           source.get("name") == fmt::format("{}/{}", lun.target.iqn, volume.number) &&
+           host != nullptr &&
+           std::any_of(portals.begin(), portals.end(),
+                       [&](const Address& each) { return host->get("name") == each.ip; }) &&
+           (port.empty() || port == "3260");
+}
+
+/// That of a partition is counted from a place which the XML does not tell.
+void take_slice(const Xml& source, DomainDisk& disk) {
+    const Xml* slices = source.child("slices");
+    const Xml* slice = slices == nullptr ? nullptr : slices->child("slice");
+    if (slice == nullptr || source.get("dev").find("-part") != std::string_view::npos) {
+        return;
+    }
+    const auto offset = parse_data_size(slice->get("offset"), "b");
+    const auto size = parse_data_size(slice->get("size"), "b");
+    if (offset && size && *size > 0) {
+        disk.offset = static_cast<std::int64_t>(*offset);
+        disk.bytes = static_cast<std::int64_t>(*size);
+    }
+}
+
+} // namespace
+
+std::vector<Disk> all_disks(const Topology& topology) {
+    std::vector<Disk> all;
+    for (const Lun& lun : topology.luns) {
+        for (const Volume& volume : lun.volumes) {
+            all.push_back({lun, volume});
+        }
+    }
+    return all;
+}
+
+bool is_session_disk_of(std::string_view device, const Disk& disk) {
+    constexpr std::string_view folder = "/dev/disk/by-path/";
+    if (!device.starts_with(folder)) {
+        return false;
+    }
+    device.remove_prefix(folder.size());
+    if (const std::size_t part = device.rfind("-part");
+        part != std::string_view::npos && parse_integer(device.substr(part + 5), 1, 1024)) {
+        device = device.substr(0, part);
+    }
+    const auto& [lun, volume] = disk;
+    for (const Address& address : lun.addresses()) {
+        for (const std::string& portal : {address.ip, fmt::format("[{}]", address.ip)}) {
+            const std::string name =
+                fmt::format("ip-{}:3260-iscsi-{}-lun-{}", portal, lun.target.iqn, volume.number);
+            if (device == name || device.ends_with("-" + name)) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
+bool is_mirror_device_of(std::string_view device, const Disk& disk) {
+    const auto& [lun, volume] = disk;
+    const std::string by_name = fmt::format("/dev/drbd/by-res/{}", lun.name);
+    const bool only = volume.name.empty();
+    return device == volume.device || (only && device == by_name) ||
+           device == fmt::format("{}/{}", by_name, only ? 0 : volume.number);
+}
+
+bool is_disk_of(const Xml& source, const Disk& disk) {
+    return disk.lun.converged()
+               ? is_mirror_device_of(source.get("dev"), disk)
+               : is_network_disk_of(source, disk) || is_session_disk_of(source.get("dev"), disk);
+}
+
+std::string describe_source(const Xml* source) {
+    if (source == nullptr) {
+        return "a disk without source";
+    }
+    for (const char* attribute : {"name", "dev", "file", "dir", "volume"}) {
+        if (source->has(attribute)) {
+            return fmt::format("\"{}\"", printable(source->get(attribute), 120));
+        }
+    }
+    return "a disk of an unknown kind";
+}
+
+Result<std::uint64_t> bytes_of(const Xml* element) {
+    return element == nullptr ? Result<std::uint64_t>(0)
+                              : parse_data_size(element->text, element->get("unit"));
+}
+
+std::uint64_t to_mib(std::uint64_t bytes) {
+    constexpr std::uint64_t one = 1024ULL * 1024;
+    return (bytes + one - 1) / one;
+}
+
+bool is_data_disk(const Xml& disk) {
+    const std::string_view device = disk.get("device");
+    // A CD or floppy drive holds no data of the VM.
+    return disk.name == "disk" && (device.empty() || device == "disk" || device == "lun");
+}
+
+std::string volume_name(const Lun& lun, const Volume& volume) {
+    return volume.name.empty() ? lun.name : fmt::format("{}/{}", lun.name, volume.name);
+}
+
+bool DomainDisk::overlaps(const DomainDisk& other) const {
+    return volume != nullptr && volume == other.volume &&
+           (bytes == 0 || other.bytes == 0 ||
+            (offset < other.offset + other.bytes && other.offset < offset + bytes));
+}
+
+std::vector<DomainDisk> domain_disks(const Topology& topology, const Xml& domain) {
+    std::vector<DomainDisk> found;
+    const auto known = all_disks(topology);
+    const Xml* devices = domain.child("devices");
+    for (const Xml& element : devices == nullptr ? std::vector<Xml>{} : devices->children) {
+        const Xml* source = element.child("source");
+        const Xml* target = element.child("target");
+        if (!is_data_disk(element) || source == nullptr || target == nullptr) {
+            continue;
+        }
+        DomainDisk disk{std::string(target->get("dev")), describe_source(source)};
+        for (const Disk& each : known) {
+            if (is_disk_of(*source, each)) {
+                disk = {disk.device, each.name(), &each.lun, &each.volume};
+            }
+        }
+        take_slice(*source, disk);
+        found.push_back(std::move(disk));
+    }
+    return found;
+}
+
+std::vector<std::string> whole_disks_on(const Lun& lun, const Volume& volume, const Xml& domain) {
+    std::vector<std::string> names;
+    const Xml* devices = domain.child("devices");
+    for (const Xml& disk : devices == nullptr ? std::vector<Xml>{} : devices->children) {
+        const Xml* source = disk.child("source");
+        const Xml* target = disk.child("target");
+        if (is_data_disk(disk) && source != nullptr && target != nullptr &&
+            source->child("slices") == nullptr && is_disk_of(*source, {lun, volume})) {
+            names.emplace_back(target->get("dev"));
+        }
+    }
+    return names;
+}
+
+std::int64_t most_memory_mib(const Xml& domain) {
+    return static_cast<std::int64_t>(to_mib(bytes_of(domain.child("memory")).value_or(0)));
+}
+
+std::int64_t cpus_of(const Xml& domain) {
+    const Xml* cpus = domain.child("vcpu");
+    return cpus == nullptr ? 0 : parse_integer(trim(cpus->text), 1, 65536).value_or(0);
+}
+
+} // namespace twinsite::site
