@@ -18,6 +18,9 @@ bool Reach::is_local(const Vm& vm) const {
 }
 
 bool Reach::reaches(std::string_view node, const Vm& vm) const {
+    if (converged_.empty()) { // asked for every pair of VM and host
+        return true;
+    }
     return std::all_of(vm.luns.begin(), vm.luns.end(), [&](const std::string& lun) {
         const auto found = converged_.find(lun);
         return found == converged_.end() || found->second->has_replica_on(node);

@@ -5,6 +5,7 @@
 #include "lib/site/model/scores.hpp"
 
 #include <algorithm>
+#include <map>
 #include <numeric>
 #include <set>
 
@@ -23,6 +24,19 @@ struct Spread {
     std::set<std::string_view> overfilled; ///< sites
 };
 
+/// Of the HOSTS that reach VM's disks: the most memory left, then the fewest VMs. Null without one.
+Host* best_host(const std::vector<Host*>& hosts, const Reach& reach, const Vm& vm) {
+    Host* best = nullptr;
+    for (Host* host : hosts) {
+        const bool better = best == nullptr || host->left_mib > best->left_mib ||
+                            (host->left_mib == best->left_mib && host->vms < best->vms);
+        if (better && reach.reaches(host->node->name, vm)) {
+            best = host;
+        }
+    }
+    return best;
+}
+
 /// Each VM of ORDER to the host of its home with the most memory left.
 Spread spread_in(const Topology& topology, const std::vector<std::size_t>& order) {
     std::vector<Host> hosts;
@@ -36,11 +50,18 @@ Spread spread_in(const Topology& topology, const std::vector<std::size_t>& order
         ++host.vms;
     };
     for (const Vm& vm : topology.vms) { // what is fixed counts first
+        if (vm.host.empty()) {
+            continue;
+        }
         for (Host& host : hosts) {
             if (host.node->name == vm.host) {
                 place(host, vm);
             }
         }
+    }
+    std::map<std::string_view, std::vector<Host*>> hosts_of_site;
+    for (Host& host : hosts) {
+        hosts_of_site[host.node->site].push_back(&host);
     }
     const Reach reach(topology);
     Spread spread;
@@ -51,17 +72,7 @@ Spread spread_in(const Topology& topology, const std::vector<std::size_t>& order
             spread.chosen[at] = vm.host;
             continue;
         }
-        Host* best = nullptr;
-        for (Host& host : hosts) {
-            if (host.node->site != vm.home || !reach.reaches(host.node->name, vm)) {
-                continue;
-            }
-            if (best == nullptr || host.left_mib > best->left_mib ||
-                (host.left_mib == best->left_mib && host.vms < best->vms)) {
-                best = &host;
-            }
-        }
-        if (best != nullptr) {
+        if (Host* best = best_host(hosts_of_site[vm.home], reach, vm)) {
             place(*best, vm);
             spread.chosen[at] = best->node->name;
         }
