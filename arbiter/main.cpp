@@ -7,7 +7,7 @@
 #include <twinsite/base/text.hpp>
 #include <twinsite/config/topology_file.hpp>
 #include <twinsite/log/log.hpp>
-#include <twinsite/process/service_manager.hpp>
+#include <twinsite/process/service.hpp>
 
 #include <fmt/format.h>
 #include <linux/reboot.h>

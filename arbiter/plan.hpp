@@ -2,7 +2,7 @@
 #pragma once
 
 #include <twinsite/arbiter/fencing.hpp>
-#include <twinsite/arbiter/hosts.hpp>
+#include <twinsite/arbiter/witness_state.hpp>
 #include <twinsite/base/deadline.hpp>
 #include <twinsite/base/result.hpp>
 #include <twinsite/site/topology.hpp>

@@ -2,7 +2,7 @@
 // proves something again once this host has seen both copies the same (may_trust_anew).
 #pragma once
 
-#include <twinsite/arbiter/hosts.hpp>
+#include <twinsite/arbiter/witness_state.hpp>
 #include <twinsite/base/deadline.hpp>
 
 #include <filesystem>

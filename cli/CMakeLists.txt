@@ -1,8 +1,13 @@
 find_package(CLI11 REQUIRED)
 twinsite_program(
   twinsite OUTPUT twinsite DESTINATION ${CMAKE_INSTALL_BINDIR}
-  SOURCES added_vm.cpp apply.cpp arguments.cpp balance.cpp check.cpp command.cpp local_checks.cpp deploy.cpp drain.cpp edited_topology.cpp explain.cpp fleet.cpp go_live.cpp grow.cpp local_node.cpp import.cpp inventory.cpp json.cpp live.cpp load_history.cpp lun.cpp machines.cpp main.cpp maintain.cpp misuse.cpp move.cpp named_disk.cpp names.cpp node.cpp node_comparison.cpp prediction.cpp progress.cpp rehearse.cpp removal.cpp render.cpp rolling.cpp resolve.cpp running_copies.cpp settle.cpp status.cpp sync.cpp vm.cpp volume.cpp whatif.cpp whatif_live.cpp
-          disks/backup.cpp disks/guests.cpp disks/move_disk.cpp disks/quiesce.cpp disks/snapshot.cpp disks/storage.cpp disks/subject.cpp disks/switchover.cpp
+  SOURCES apply.cpp arguments.cpp balance.cpp check.cpp command.cpp deploy.cpp drain.cpp
+          edited_topology.cpp explain.cpp fleet.cpp go_live.cpp grow.cpp import.cpp inventory.cpp
+          live.cpp load_history.cpp local_checks.cpp lun.cpp machines.cpp main.cpp maintain.cpp
+          misuse.cpp move.cpp names.cpp node.cpp output.cpp prediction.cpp rehearse.cpp removal.cpp
+          render.cpp resolve.cpp rolling.cpp running_copies.cpp status.cpp sync.cpp vm.cpp
+          volume.cpp whatif.cpp disks/backup.cpp disks/guests.cpp disks/move_disk.cpp
+          disks/snapshot.cpp disks/storage.cpp disks/subject.cpp disks/switchover.cpp
   LINK twinsite_arbiter twinsite_backup twinsite_base twinsite_process twinsite_site twinsite_config twinsite_cluster twinsite_deploy twinsite_mirror twinsite_votes CLI11::CLI11
        nlohmann_json::nlohmann_json)
 target_compile_definitions(

@@ -3,7 +3,6 @@
 #include "cli/disks/arguments.hpp"
 #include "cli/fleet.hpp"
 #include "cli/load_history.hpp"
-#include "cli/rehearse.hpp"
 
 #include <twinsite/base/table.hpp>
 

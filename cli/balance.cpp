@@ -1,14 +1,14 @@
 #include "cli/commands.hpp"
 #include "cli/edited_topology.hpp"
-#include "cli/json.hpp"
 #include "cli/live.hpp"
 #include "cli/load_history.hpp"
+#include "cli/output.hpp"
 
 #include <twinsite/base/table.hpp>
 #include <twinsite/base/text.hpp>
-#include <twinsite/config/edit.hpp>
-#include <twinsite/site/balance.hpp>
+#include <twinsite/config/topology_file.hpp>
 #include <twinsite/site/check.hpp>
+#include <twinsite/site/move.hpp>
 #include <twinsite/site/site_map.hpp>
 
 #include <fmt/format.h>

@@ -1,9 +1,9 @@
+#include "cli/command.hpp"
 #include "cli/commands.hpp"
-#include "cli/json.hpp"
 #include "cli/live.hpp"
 #include "cli/local_checks.hpp"
-#include "cli/local_node.hpp"
-#include "cli/node_comparison.hpp"
+#include "cli/machines.hpp"
+#include "cli/output.hpp"
 
 #include <twinsite/base/file.hpp>
 #include <twinsite/cluster/configuration.hpp>
@@ -12,8 +12,6 @@
 #include <twinsite/quorum/votes.hpp>
 #include <twinsite/site/capacity.hpp>
 #include <twinsite/site/check.hpp>
-#include <twinsite/site/check_domain.hpp>
-#include <twinsite/site/check_live.hpp>
 
 #include <fmt/format.h>
 

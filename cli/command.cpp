@@ -1,14 +1,18 @@
 #include "cli/command.hpp"
 
-#include "cli/json.hpp"
+#include "cli/output.hpp"
 
 #include <twinsite/base/table.hpp>
 #include <twinsite/config/topology_file.hpp>
 
+#include <fmt/chrono.h>
 #include <fmt/format.h>
+#include <unistd.h>
 
 #include <algorithm>
+#include <array>
 #include <cstdio>
+
 namespace twinsite::cli {
 
 namespace {
@@ -93,6 +97,16 @@ Exit with_topology(const Options& options,
     }
     return report(options, done.error(),
                   done.error().kind == ErrorKind::invalid_config ? Exit::usage : Exit::findings);
+}
+
+std::string own_name() {
+    std::array<char, 256> name{};
+    return ::gethostname(name.data(), name.size() - 1) == 0 ? std::string(name.data())
+                                                            : std::string{};
+}
+
+std::string local_time(std::int64_t at) {
+    return at == 0 ? std::string{} : fmt::format("{:%Y-%m-%d %H:%M:%S}", fmt::localtime(at));
 }
 
 } // namespace twinsite::cli

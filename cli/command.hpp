@@ -5,6 +5,7 @@
 #include <twinsite/site/finding.hpp>
 #include <twinsite/site/topology.hpp>
 
+#include <cstdint>
 #include <functional>
 #include <optional>
 #include <string>
@@ -42,5 +43,13 @@ void print_findings(const Options& options, const std::vector<site::Finding>& fi
 
 /// Whether a finding is worse than a notice.
 Exit exit_for(const std::vector<site::Finding>& findings);
+
+// The node this command runs on, and its clock's zone.
+
+/// The host name, "" when it cannot be told.
+std::string own_name();
+
+/// Seconds since 1970 as "2026-11-03 03:12:05" in this node's zone; "" for 0.
+std::string local_time(std::int64_t at);
 
 } // namespace twinsite::cli

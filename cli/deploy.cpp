@@ -1,8 +1,8 @@
 // From machines with the packages to a running cluster. Each run looks first and does what is
 // missing, so one that was interrupted is run again.
+#include "cli/command.hpp"
 #include "cli/commands.hpp"
 #include "cli/live.hpp"
-#include "cli/local_node.hpp"
 #include "cli/machines.hpp"
 #include "cli/rolling.hpp"
 #include "cli/running_copies.hpp"
@@ -12,7 +12,6 @@
 #include <twinsite/deploy/plan.hpp>
 #include <twinsite/deploy/preflight.hpp>
 #include <twinsite/site/check.hpp>
-#include <twinsite/site/check_live.hpp>
 #include <twinsite/site/site_map.hpp>
 
 #include <fmt/format.h>

@@ -1,7 +1,6 @@
 #include "cli/commands.hpp"
 #include "cli/live.hpp"
 #include "cli/prediction.hpp"
-#include "cli/settle.hpp"
 
 #include <twinsite/site/drain.hpp>
 

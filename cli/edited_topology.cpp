@@ -3,7 +3,6 @@
 #include "cli/commands.hpp"
 
 #include <twinsite/base/file.hpp>
-#include <twinsite/config/edit.hpp>
 #include <twinsite/config/topology_file.hpp>
 #include <twinsite/site/check.hpp>
 

@@ -1,5 +1,5 @@
 #include "cli/commands.hpp"
-#include "cli/json.hpp"
+#include "cli/output.hpp"
 
 #include <twinsite/base/table.hpp>
 #include <twinsite/base/text.hpp>

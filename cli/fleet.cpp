@@ -1,6 +1,6 @@
 #include "cli/fleet.hpp"
 
-#include "cli/local_node.hpp"
+#include "cli/command.hpp"
 
 #include <twinsite/base/file.hpp>
 #include <twinsite/config/topology_file.hpp>

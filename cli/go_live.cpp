@@ -1,13 +1,13 @@
+#include "cli/command.hpp"
 #include "cli/commands.hpp"
-#include "cli/json.hpp"
 #include "cli/live.hpp"
-#include "cli/local_node.hpp"
+#include "cli/output.hpp"
 
 #include <twinsite/arbiter/client.hpp>
 #include <twinsite/base/deadline.hpp>
 #include <twinsite/base/text.hpp>
-#include <twinsite/mirror/accepted_loss.hpp>
 #include <twinsite/mirror/contact.hpp>
+#include <twinsite/mirror/fence.hpp>
 #include <twinsite/process/command.hpp>
 #include <twinsite/quorum/votes.hpp>
 #include <twinsite/site/check.hpp>

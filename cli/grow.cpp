@@ -4,12 +4,12 @@
 #include "cli/edited_topology.hpp"
 #include "cli/live.hpp"
 #include "cli/machines.hpp"
-#include "cli/named_disk.hpp"
+#include "cli/names.hpp"
 
 #include <twinsite/base/file.hpp>
 #include <twinsite/base/text.hpp>
 #include <twinsite/cluster/configuration.hpp>
-#include <twinsite/config/edit.hpp>
+#include <twinsite/config/topology_file.hpp>
 #include <twinsite/deploy/plan.hpp>
 #include <twinsite/site/domain.hpp>
 #include <twinsite/site/ids.hpp>

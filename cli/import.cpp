@@ -1,6 +1,6 @@
 #include "cli/commands.hpp"
-#include "cli/json.hpp"
 #include "cli/live.hpp"
+#include "cli/output.hpp"
 
 #include <twinsite/base/file.hpp>
 #include <twinsite/base/text.hpp>

@@ -1,7 +1,7 @@
 #include "cli/commands.hpp"
-#include "cli/json.hpp"
 #include "cli/live.hpp"
 #include "cli/load_history.hpp"
+#include "cli/output.hpp"
 
 #include <twinsite/base/file.hpp>
 #include <twinsite/site/vm_list.hpp>

@@ -1,8 +1,8 @@
 #include "cli/load_history.hpp"
 
+#include "cli/command.hpp"
 #include "cli/disks/guests.hpp"
 #include "cli/fleet.hpp"
-#include "cli/local_node.hpp"
 
 #include <twinsite/base/file.hpp>
 #include <twinsite/base/text.hpp>

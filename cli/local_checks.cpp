@@ -7,7 +7,6 @@
 #include <twinsite/mirror/drbd.hpp>
 #include <twinsite/process/command.hpp>
 #include <twinsite/site/check.hpp>
-#include <twinsite/site/check_live.hpp>
 #include <twinsite/site/ids.hpp>
 
 #include <fmt/format.h>

@@ -1,7 +1,7 @@
 // What `check` can see only on the host where it runs: the files and settings of its engines.
 #pragma once
 
-#include <twinsite/site/check_domain.hpp>
+#include <twinsite/site/check.hpp>
 #include <twinsite/site/finding.hpp>
 #include <twinsite/site/topology.hpp>
 

@@ -3,11 +3,12 @@
 #pragma once
 
 #include "cli/command.hpp"
-#include "cli/progress.hpp"
+#include "cli/output.hpp"
 
 #include <twinsite/deploy/node_report.hpp>
 #include <twinsite/deploy/plan.hpp>
 #include <twinsite/deploy/preflight.hpp>
+#include <twinsite/site/finding.hpp>
 #include <twinsite/site/topology.hpp>
 
 #include <map>
@@ -55,5 +56,15 @@ private:
     deploy::Reports reports_;
     std::map<std::string, std::string> silent_;
 };
+
+// The nodes against each other, over ssh.
+
+struct NodeComparison {
+    std::vector<site::Finding> findings; ///< configuration-differs, clock-differs
+    std::vector<std::string> left_out;   ///< a sentence for each node that was not asked, and why
+};
+
+/// Their files and clocks. Finds nothing where this is no node.
+NodeComparison compare_nodes(const Options& options, const site::Topology& topology);
 
 } // namespace twinsite::cli

@@ -3,7 +3,6 @@
 #include "cli/commands.hpp"
 #include "cli/edited_topology.hpp"
 #include "cli/fleet.hpp"
-#include "cli/misuse.hpp"
 
 #include <twinsite/base/text.hpp>
 

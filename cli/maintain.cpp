@@ -1,6 +1,6 @@
 // Upgrades and reboots of all nodes, while every VM runs.
+#include "cli/command.hpp"
 #include "cli/commands.hpp"
-#include "cli/local_node.hpp"
 #include "cli/rolling.hpp"
 
 #include <twinsite/base/text.hpp>

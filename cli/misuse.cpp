@@ -1,4 +1,4 @@
-#include "cli/misuse.hpp"
+#include "cli/arguments.hpp"
 
 #include <twinsite/base/text.hpp>
 

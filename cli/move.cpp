@@ -2,7 +2,6 @@
 #include "cli/prediction.hpp"
 
 #include <twinsite/base/file.hpp>
-#include <twinsite/config/edit.hpp>
 #include <twinsite/config/topology_file.hpp>
 #include <twinsite/site/check.hpp>
 #include <twinsite/site/move.hpp>

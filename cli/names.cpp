@@ -1,8 +1,14 @@
+#include "cli/names.hpp"
+
 #include "cli/commands.hpp"
 
+#include <twinsite/base/text.hpp>
 #include <twinsite/config/topology_file.hpp>
+#include <twinsite/site/domain.hpp>
 
 #include <fmt/format.h>
+
+#include <vector>
 
 namespace twinsite::cli {
 
@@ -49,6 +55,19 @@ Exit run_names(const Options& options, const std::string& kind) {
         print_names(topology.vms);
     }
     return Exit::fine;
+}
+
+Result<NamedDisk> find_disk(const site::Topology& topology, const std::string& name) {
+    std::vector<std::string> known;
+    for (const site::Lun& lun : topology.luns) {
+        for (const site::Volume& volume : lun.volumes) {
+            known.push_back(site::volume_name(lun, volume));
+            if (known.back() == name) {
+                return NamedDisk{&lun, &volume};
+            }
+        }
+    }
+    return fail(ErrorKind::invalid_config, no_such("LUN", name, known));
 }
 
 } // namespace twinsite::cli

@@ -1,13 +1,12 @@
 // Nodes come, get a new machine, and leave for good.
+#include "cli/command.hpp"
 #include "cli/commands.hpp"
 #include "cli/edited_topology.hpp"
 #include "cli/live.hpp"
-#include "cli/local_node.hpp"
 #include "cli/machines.hpp"
 #include "cli/removal.hpp"
 
 #include <twinsite/base/text.hpp>
-#include <twinsite/config/edit.hpp>
 #include <twinsite/config/topology_file.hpp>
 #include <twinsite/site/site_map.hpp>
 

@@ -1,7 +1,6 @@
 #include "cli/prediction.hpp"
 
 #include "cli/live.hpp"
-#include "cli/settle.hpp"
 
 #include <twinsite/arbiter/client.hpp>
 #include <twinsite/base/deadline.hpp>

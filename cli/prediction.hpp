@@ -3,7 +3,7 @@
 
 #include "cli/command.hpp"
 #include "cli/commands.hpp"
-#include "cli/json.hpp"
+#include "cli/output.hpp"
 
 #include <twinsite/base/result.hpp>
 #include <twinsite/cluster/configuration.hpp>

@@ -1,4 +1,4 @@
-#include "cli/rehearse.hpp"
+#include "cli/arguments.hpp"
 
 #include <twinsite/process/command.hpp>
 

@@ -3,7 +3,7 @@
 #include "cli/edited_topology.hpp"
 #include "cli/prediction.hpp"
 
-#include <twinsite/config/edit.hpp>
+#include <twinsite/config/topology_file.hpp>
 
 #include <fmt/format.h>
 

@@ -1,5 +1,5 @@
+#include "cli/command.hpp"
 #include "cli/commands.hpp"
-#include "cli/local_node.hpp"
 
 #include <twinsite/base/file.hpp>
 #include <twinsite/base/text.hpp>

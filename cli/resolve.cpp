@@ -1,7 +1,7 @@
+#include "cli/command.hpp"
 #include "cli/commands.hpp"
-#include "cli/json.hpp"
 #include "cli/live.hpp"
-#include "cli/local_node.hpp"
+#include "cli/output.hpp"
 
 #include <twinsite/base/deadline.hpp>
 #include <twinsite/base/table.hpp>
@@ -10,8 +10,8 @@
 #include <twinsite/mirror/drbd.hpp>
 #include <twinsite/mirror/memory.hpp>
 #include <twinsite/process/command.hpp>
+#include <twinsite/site/marks.hpp>
 #include <twinsite/site/resolve.hpp>
-#include <twinsite/site/split_marker.hpp>
 
 #include <fmt/format.h>
 

@@ -1,14 +1,13 @@
+#include "cli/command.hpp"
 #include "cli/commands.hpp"
-#include "cli/json.hpp"
 #include "cli/live.hpp"
-#include "cli/local_node.hpp"
-#include "cli/node_comparison.hpp"
+#include "cli/machines.hpp"
+#include "cli/output.hpp"
 
 #include <twinsite/base/deadline.hpp>
 #include <twinsite/base/file.hpp>
 #include <twinsite/quorum/votes.hpp>
 #include <twinsite/site/check.hpp>
-#include <twinsite/site/check_live.hpp>
 #include <twinsite/site/site_map.hpp>
 
 #include <fmt/format.h>

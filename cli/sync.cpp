@@ -1,6 +1,6 @@
 // One truth on all nodes: files that differ are replaced, and what reads them is told.
+#include "cli/command.hpp"
 #include "cli/commands.hpp"
-#include "cli/local_node.hpp"
 #include "cli/machines.hpp"
 
 #include <twinsite/base/file.hpp>

@@ -1,7 +1,7 @@
 #include "cli/commands.hpp"
 #include "cli/disks/guests.hpp"
 #include "cli/edited_topology.hpp"
-#include "cli/named_disk.hpp"
+#include "cli/names.hpp"
 #include "cli/removal.hpp"
 
 #include <twinsite/base/file.hpp>
@@ -9,8 +9,8 @@
 #include <twinsite/cluster/configuration.hpp>
 #include <twinsite/config/topology_file.hpp>
 #include <twinsite/process/command.hpp>
-#include <twinsite/site/check_domain.hpp>
-#include <twinsite/site/domain_like.hpp>
+#include <twinsite/site/addition.hpp>
+#include <twinsite/site/check.hpp>
 
 #include <fmt/format.h>
 

@@ -1,12 +1,11 @@
 // One more disk for a LUN, or one less, while its others serve.
 #include "cli/commands.hpp"
 #include "cli/edited_topology.hpp"
-#include "cli/named_disk.hpp"
+#include "cli/names.hpp"
 #include "cli/removal.hpp"
 #include "cli/running_copies.hpp"
 
 #include <twinsite/base/text.hpp>
-#include <twinsite/config/edit.hpp>
 #include <twinsite/config/topology_file.hpp>
 
 #include <fmt/format.h>

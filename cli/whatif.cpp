@@ -1,23 +1,209 @@
-#include "cli/added_vm.hpp"
+#include "cli/command.hpp"
 #include "cli/commands.hpp"
-#include "cli/json.hpp"
-#include "cli/whatif_live.hpp"
+#include "cli/live.hpp"
+#include "cli/output.hpp"
 
+#include <twinsite/base/deadline.hpp>
+#include <twinsite/base/result.hpp>
 #include <twinsite/base/table.hpp>
 #include <twinsite/base/text.hpp>
+#include <twinsite/cluster/configuration.hpp>
+#include <twinsite/cluster/simulation.hpp>
+#include <twinsite/process/command.hpp>
 #include <twinsite/site/capacity.hpp>
 #include <twinsite/site/check.hpp>
+#include <twinsite/site/ids.hpp>
 #include <twinsite/site/times.hpp>
+#include <twinsite/site/topology.hpp>
 #include <twinsite/site/what_if.hpp>
 
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <iterator>
+#include <string>
 #include <vector>
 
 namespace twinsite::cli {
 
 namespace {
+
+// The VM of "whatif --add-vm".
+
+Status wrong(std::string sentence) {
+    return fail(ErrorKind::invalid_config, std::move(sentence));
+}
+
+Status take_vm_setting(site::Vm& vm, const std::string& key, const std::string& value) {
+    if (key == "memory_mib") {
+        const auto mib = TRY(parse_integer(value, 1, 1LL << 40));
+        vm.memory_mib = mib;
+    } else if (key == "home") {
+        vm.home = value;
+    } else if (key == "name") {
+        vm.name = value;
+    } else if (key == "lun") {
+        vm.luns.push_back(value);
+    } else {
+        return wrong(fmt::format("--add-vm takes memory_mib, home, name and lun, not \"{}\"",
+                                 printable(key)));
+    }
+    return {};
+}
+
+Status check_luns(const site::Topology& topology, const site::Vm& vm) {
+    std::vector<std::string> known;
+    for (const site::Lun& lun : topology.luns) {
+        known.push_back(lun.name);
+    }
+    for (const std::string& lun : vm.luns) {
+        if (std::find(known.begin(), known.end(), lun) == known.end()) {
+            const std::string near = nearest(lun, known);
+            return wrong(
+                fmt::format("--add-vm: there is no LUN \"{}\"{}", printable(lun),
+                            near.empty() ? "" : fmt::format("; did you mean \"{}\"?", near)));
+        }
+    }
+    return {};
+}
+
+Status check_added_vm(const site::Topology& topology, const site::Vm& vm) {
+    const auto& sites = topology.sites;
+    if (std::find(sites.begin(), sites.end(), vm.home) == sites.end()) {
+        return wrong(fmt::format("--add-vm needs home=SITE, one of: {}", join(sites, ", ")));
+    }
+    if (vm.memory_mib == 0) {
+        return wrong("--add-vm needs memory_mib=N, what the VM is to get");
+    }
+    if (std::any_of(topology.vms.begin(), topology.vms.end(),
+                    [&](const site::Vm& each) { return each.name == vm.name; })) {
+        return wrong(fmt::format("--add-vm: there is a VM \"{}\" already; give the new one another "
+                                 "name=NAME",
+                                 printable(vm.name)));
+    }
+    return check_luns(topology, vm);
+}
+
+/// TEXT, "memory_mib=2048,home=rz1[,name=N][,lun=L]", as one more VM at the end of TOPOLOGY.
+/// Error invalid_config for what is missing, unknown or taken.
+Status add_vm(site::Topology& topology, const std::string& text) {
+    site::Vm vm;
+    vm.name = "new";
+    for (const std::string& pair : split(text, ",")) {
+        const auto equals = pair.find('=');
+        const std::string value = equals == std::string::npos ? "" : pair.substr(equals + 1);
+        TRY(take_vm_setting(vm, pair.substr(0, equals), value));
+    }
+    TRY(check_added_vm(topology, vm));
+    if (vm.luns.empty()) {
+        const auto lun = std::find_if(topology.luns.begin(), topology.luns.end(),
+                                      [&](const site::Lun& each) { return each.home == vm.home; });
+        if (lun == topology.luns.end()) {
+            return wrong(fmt::format("--add-vm needs lun=NAME: no LUN is at home in {}", vm.home));
+        }
+        vm.luns.push_back(lun->name);
+    }
+    topology.vms.push_back(std::move(vm));
+    return {};
+}
+
+// "whatif --live": Pacemaker's own answer, from the cluster's present state.
+
+constexpr const char* go_live_hint =
+    "Nothing more is taken over without an operator's \"twinsite go-live\".\n";
+
+/// FAILURE for Pacemaker, as one of the living nodes sees it.
+cluster::Event event_of(const site::Topology& topology, const site::Failure& failure) {
+    cluster::Event event;
+    std::string_view observer;
+    for (const site::Node& node : topology.nodes) {
+        if (failure.nodes.contains(node.name) || failure.sites.contains(node.site)) {
+            event.failed_nodes.push_back(node.name);
+        } else if (failure.link && node.site != topology.sites.front()) {
+            event.lost_nodes.push_back(node.name);
+        } else if (observer.empty()) {
+            observer = node.name;
+        }
+    }
+    for (const site::Lun& lun : topology.luns) {
+        for (const site::Replica& replica : lun.replicas()) {
+            if (failure.storage.contains(replica.node)) {
+                event.failed_mirrors.push_back({replica.node, site::mirror_id(lun.name)});
+            }
+        }
+    }
+    event.quorum_lost = !observer.empty() && !site::has_quorum(topology, failure, observer);
+    return event;
+}
+
+/// Those out of sight are dead where they end themselves.
+std::vector<std::string> dead_nodes(const site::Topology& topology, const cluster::Event& event) {
+    std::vector<std::string> dead = event.failed_nodes;
+    if (topology.policy.isolation == site::Isolation::majority) {
+        std::ranges::copy_if(event.lost_nodes, std::back_inserter(dead),
+                             [&](const auto& node) { return !topology.node(node)->remote; });
+    }
+    return dead;
+}
+
+/// Exit 1 when a VM that runs now would run nowhere.
+Exit whatif_live(const Options& options, const site::Topology& topology,
+                 const site::Failure& failure) {
+    auto live = cluster::open_configuration();
+    if (!live) {
+        return report(options, live.error(), Exit::cluster);
+    }
+    auto cib = (*live)->read();
+    if (!cib) {
+        return report(options, cib.error(), Exit::cluster);
+    }
+    const auto before = state_in(*cib);
+    if (!before) {
+        return report(options, before.error(), Exit::cluster);
+    }
+    const cluster::Event event = event_of(topology, failure);
+    const bool needs_go_live = site::what_if(topology, failure).needs_go_live;
+    process::SystemCommandRunner runner;
+    const SystemClock clock;
+    const auto movements = cluster::simulate(runner, *std::move(cib), event,
+                                             Deadline::after(clock, std::chrono::seconds(120)));
+    if (!movements) {
+        return report(options, movements.error(), Exit::cluster);
+    }
+    const auto dead = dead_nodes(topology, event);
+    const auto down = site::vms_down(topology, *before, *movements, dead);
+    const auto waiting = site::vms_waiting(topology, *before, *movements, dead);
+    if (options.json) {
+        print_json({{"movements", to_json(*movements)},
+                    {"vms_down", down},
+                    {"vms_waiting", waiting},
+                    {"quorum_lost", event.quorum_lost},
+                    {"needs_go_live", needs_go_live}});
+    } else {
+        fmt::print("Pacemaker, from the cluster's present state{}, would:\n",
+                   failure.link ? fmt::format(" and seen from {}", topology.sites.front()) : "");
+        for (const auto& movement : *movements) {
+            fmt::print("  {}\n", site::to_text(movement));
+        }
+        if (movements->empty()) {
+            fmt::print("  do nothing\n");
+        }
+        if (!down.empty()) {
+            fmt::print("These VMs would run nowhere: {}\n", join(down, ", "));
+        }
+        if (!waiting.empty()) {
+            fmt::print("These VMs would run, and wait for a LUN that nobody serves: {}\n",
+                       join(waiting, ", "));
+        }
+        if (event.quorum_lost) {
+            fmt::print("These nodes have no quorum then.\n");
+        }
+        if (needs_go_live) {
+            fmt::print(go_live_hint);
+        }
+    }
+    return down.empty() && waiting.empty() ? Exit::fine : Exit::findings;
+}
 
 Json outcome_json(const site::Outcome& outcome) {
     Json luns = Json::array();

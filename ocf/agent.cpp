@@ -1,9 +1,8 @@
 #include "ocf/agent.hpp"
 
-#include "ocf/cib_comparison.hpp"
 #include "ocf/last_parameters.hpp"
 #include "ocf/node_daemon.hpp"
-#include "ocf/roll_call.hpp"
+#include "ocf/stale_state.hpp"
 
 #include <twinsite/base/text.hpp>
 #include <twinsite/log/log.hpp>

@@ -1,7 +1,7 @@
 // Exit codes of the OCF Resource Agent API 1.1, section "Return codes", with Pacemaker's additions.
 #pragma once
 
-#include <twinsite/base/error.hpp>
+#include <twinsite/base/result.hpp>
 
 namespace twinsite::ocf {
 
@@ -27,6 +27,23 @@ constexpr bool is_running(ExitCode code) {
 }
 
 /// What Pacemaker should do about an error of this kind.
-ExitCode exit_code_of(ErrorKind kind);
+constexpr ExitCode exit_code_of(ErrorKind kind) {
+    switch (kind) {
+    case ErrorKind::invalid_config:
+        return ExitCode::not_configured;
+    case ErrorKind::not_installed:
+        return ExitCode::not_installed;
+    case ErrorKind::permission:
+        return ExitCode::permission;
+    case ErrorKind::not_found:
+    case ErrorKind::unreachable:
+    case ErrorKind::timeout:
+    case ErrorKind::conflict:
+    case ErrorKind::protocol:
+    case ErrorKind::internal:
+        return ExitCode::error;
+    }
+    return ExitCode::error;
+}
 
 } // namespace twinsite::ocf

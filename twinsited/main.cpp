@@ -4,8 +4,7 @@
 #include "twinsited/watch.hpp"
 
 #include <twinsite/log/log.hpp>
-#include <twinsite/process/privileges.hpp>
-#include <twinsite/process/service_manager.hpp>
+#include <twinsite/process/service.hpp>
 
 #include <fmt/format.h>
 #include <sys/signalfd.h>

@@ -9,8 +9,9 @@
 #include "twinsited/watchlist.hpp"
 
 #include <twinsite/hypervisor/events.hpp>
-#include <twinsite/network/address_events.hpp>
-#include <twinsite/process/line_stream.hpp>
+#include <twinsite/network/network.hpp>
+#include <twinsite/process/command.hpp>
+#include <twinsite/process/pipes.hpp>
 
 #include <functional>
 #include <map>
@@ -66,5 +67,15 @@ private:
     std::optional<process::LineStream> drbd_;
     std::map<std::string, hypervisor::DomainEvents> libvirts_; ///< by URI
 };
+
+// Telling Pacemaker that a resource has failed, before its monitor would.
+
+/// The reason that crm_mon shows: the agent's, or what vanished.
+[[nodiscard]] std::string reason_of(const Failure& failure);
+
+/// Errors: conflict when Pacemaker does not look after the resource now; timeout when it may have
+/// been told; the executor's.
+Status report(const Failure& failure, cluster::Executor& executor, process::CommandRunner& runner,
+              const Clock& clock);
 
 } // namespace twinsite::daemon

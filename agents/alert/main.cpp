@@ -1,7 +1,6 @@
 // Pacemaker's alerts as one sentence for people, by mail or webhook. Pacemaker runs it as the user
 // hacluster.
 #include "agents/alert/delivery.hpp"
-#include "agents/alert/event.hpp"
 #include "agents/alert/sentence.hpp"
 
 #include <twinsite/base/text.hpp>

@@ -1,7 +1,6 @@
 twinsite_library(
   iscsi_target_agent
-  SOURCES target_agent.cpp backing_watch.cpp description.cpp engine_choice.cpp
-          network_check.cpp settings.cpp worker.cpp
+  SOURCES description.cpp engine_choice.cpp health.cpp settings.cpp target_agent.cpp worker.cpp
   LINK twinsite_block twinsite_ocf twinsite_process twinsite_target)
 twinsite_program(
   agent_iscsi_target

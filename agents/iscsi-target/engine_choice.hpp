@@ -2,7 +2,7 @@
 // change while a target runs (a kernel is installed, a module loaded); what runs does not.
 #pragma once
 
-#include <twinsite/target/engine.hpp>
+#include <twinsite/target/exported.hpp>
 
 #include <filesystem>
 #include <string>

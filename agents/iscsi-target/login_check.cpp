@@ -1,6 +1,6 @@
 // iscsi-login-check: what monitor at depth 10 runs for each LUN. A program of its own, so that what
 // talks to a portal has no privileges (decision 0062). The request comes through stdin.
-#include <twinsite/process/privileges.hpp>
+#include <twinsite/process/service.hpp>
 #include <twinsite/target/login_check.hpp>
 
 #include <fmt/format.h>

@@ -5,7 +5,7 @@
 
 #include <twinsite/block/holders.hpp>
 #include <twinsite/log/log.hpp>
-#include <twinsite/process/privileges.hpp>
+#include <twinsite/process/service.hpp>
 #include <twinsite/target/lio.hpp>
 #include <twinsite/target/tgt.hpp>
 

@@ -1,12 +1,11 @@
 // ocf:twinsite:iscsi-target: decides what each action does with the engine's observation.
 #pragma once
 
-#include "agents/iscsi-target/backing_watch.hpp"
-#include "agents/iscsi-target/network_check.hpp"
+#include "agents/iscsi-target/health.hpp"
 #include "ocf/agent.hpp"
 #include "ocf/request.hpp"
 
-#include <twinsite/target/engine.hpp>
+#include <twinsite/target/exported.hpp>
 
 #include <functional>
 

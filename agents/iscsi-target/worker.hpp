@@ -7,7 +7,7 @@
 
 #include <twinsite/base/handle.hpp>
 #include <twinsite/process/command.hpp>
-#include <twinsite/target/engine.hpp>
+#include <twinsite/target/exported.hpp>
 
 #include <filesystem>
 

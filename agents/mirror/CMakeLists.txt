@@ -1,6 +1,7 @@
-twinsite_library(mirror_agent SOURCES arbitration.cpp caretaker.cpp cleanup.cpp description.cpp fence_review.cpp handler_file.cpp inspection.cpp link_history.cpp link_watcher.cpp
-                                      mirror_agent.cpp peer_watch.cpp promotion_ban.cpp attributes.cpp settings.cpp split_watch.cpp
-                                      verify_plan.cpp
+twinsite_library(mirror_agent SOURCES arbitration.cpp attributes.cpp caretaker.cpp cleanup.cpp
+                                      description.cpp fence_review.cpp files.cpp inspection.cpp
+                                      link_history.cpp link_watcher.cpp mirror_agent.cpp
+                                      promotion_ban.cpp settings.cpp split_watch.cpp verify_plan.cpp
                  LINK twinsite_arbiter twinsite_mirror twinsite_ocf twinsite_log twinsite_quorum)
 twinsite_program(agent_mirror OUTPUT mirror DESTINATION ${TWINSITE_AGENT_DIR} SOURCES main.cpp
                  LINK twinsite_mirror_agent)

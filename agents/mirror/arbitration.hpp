@@ -2,7 +2,7 @@
 // without the other one. This host's arbiter asks it.
 #pragma once
 
-#include "agents/mirror/folders.hpp"
+#include "agents/mirror/files.hpp"
 
 #include <twinsite/arbiter/client.hpp>
 #include <twinsite/base/deadline.hpp>

@@ -4,7 +4,7 @@
 
 #include "agents/mirror/arbitration.hpp"
 #include "agents/mirror/attributes.hpp"
-#include "agents/mirror/folders.hpp"
+#include "agents/mirror/files.hpp"
 #include "agents/mirror/split_watch.hpp"
 #include "agents/mirror/verify_plan.hpp"
 

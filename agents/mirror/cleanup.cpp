@@ -4,7 +4,7 @@
 
 #include <twinsite/attrd/node_attribute.hpp>
 #include <twinsite/log/log.hpp>
-#include <twinsite/mirror/accepted_loss.hpp>
+#include <twinsite/mirror/fence.hpp>
 
 #include <fmt/chrono.h>
 

@@ -7,9 +7,9 @@
 #include <twinsite/block/thin_pool.hpp>
 #include <twinsite/log/log.hpp>
 #include <twinsite/mirror/drbd.hpp>
+#include <twinsite/mirror/observation.hpp>
 #include <twinsite/mirror/peers.hpp>
 #include <twinsite/mirror/run_state.hpp>
-#include <twinsite/mirror/send_queue.hpp>
 
 #include <fmt/format.h>
 

@@ -2,7 +2,7 @@
 // shows its generation identifiers to the cluster, and reads the other's.
 #pragma once
 
-#include "agents/mirror/folders.hpp"
+#include "agents/mirror/files.hpp"
 
 #include <twinsite/base/deadline.hpp>
 #include <twinsite/mirror/generation.hpp>

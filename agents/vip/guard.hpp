@@ -1,14 +1,15 @@
 // The background process of a started address, as the agent's actions see it.
 #pragma once
 
+#include "agents/vip/decide.hpp"
 #include "agents/vip/record.hpp"
-#include "agents/vip/watchman.hpp"
 
 #include <twinsite/base/deadline.hpp>
 #include <twinsite/base/result.hpp>
 
 #include <sys/types.h>
 
+#include <filesystem>
 #include <functional>
 #include <memory>
 #include <optional>
@@ -55,5 +56,24 @@ std::optional<pid_t> guard_process(const RecordFile& record, Clock& clock);
 /// the process list tell it from the action it came from.
 std::unique_ptr<Guard> open_guard(const RecordFile& record, std::string name,
                                   std::function<void()> show, Clock& clock);
+
+// The life of the background process.
+
+/// CLOCK_BOOTTIME: it goes on while the machine sleeps, so that we notice having slept
+/// (clock_gettime(2)). Its moments are not those of SystemClock.
+TimePoint boot_time();
+
+struct GuardDuty {
+    std::string name;                  ///< in the log
+    std::filesystem::path record_file; ///< it ends when this is gone
+    std::filesystem::path report_file;
+    Record record;
+    WatchPlan plan;
+    TimePoint since; ///< when the addresses were known to be ours
+};
+
+/// Announces, listens, defends, and gives the addresses up when it was frozen and somebody else has
+/// them by then. Returns when the record is gone, the interface is gone, or nothing is left to do.
+void stand_guard(const GuardDuty& duty);
 
 } // namespace twinsite::vip

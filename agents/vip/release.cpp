@@ -1,7 +1,7 @@
 #include "agents/vip/release.hpp"
 
 #include <twinsite/log/log.hpp>
-#include <twinsite/network/connections.hpp>
+#include <twinsite/network/network.hpp>
 
 #include <fmt/format.h>
 

@@ -1,9 +1,9 @@
 twinsite_library(
   vm_agent
-  SOURCES around_start.cpp checks.cpp context.cpp description.cpp disk_outage.cpp disks.cpp evidence.cpp guest_health.cpp
+  SOURCES around_start.cpp checks.cpp context.cpp description.cpp evidence.cpp grace_periods.cpp
           handover.cpp identification.cpp judge.cpp migrate.cpp migration_file.cpp newest_data.cpp
-          own_attributes.cpp resource_identity.cpp saving.cpp settings.cpp start.cpp state_file.cpp stop.cpp
-          stop_ladder.cpp storage_loss.cpp storage_watch.cpp vm_agent.cpp
+          own_attributes.cpp resource_identity.cpp saving.cpp settings.cpp start.cpp stop.cpp
+          stop_ladder.cpp storage_watch.cpp vm_agent.cpp
   LINK twinsite_ocf twinsite_hypervisor twinsite_log twinsite_process twinsite_xml)
 twinsite_program(vm_agent_proper OUTPUT vm-agent DESTINATION ${CMAKE_INSTALL_LIBEXECDIR}/twinsite SOURCES main.cpp
                  LINK twinsite_vm_agent)

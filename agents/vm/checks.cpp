@@ -2,11 +2,15 @@
 
 #include "agents/vm/context.hpp"
 
+#include <twinsite/base/bounded.hpp>
+#include <twinsite/base/text.hpp>
+#include <twinsite/base/vm_conventions.hpp>
 #include <twinsite/log/log.hpp>
 
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <system_error>
 
 namespace twinsite::vm {
 
@@ -81,6 +85,66 @@ Status run_monitor_scripts(const Context& context, const Deadline& deadline) {
     return {};
 }
 
+using hypervisor::DiskDrift;
+
+constexpr Milliseconds timeout{2000};
+
+/// Looked at on the node where the guest ran, a file that is gone was merged. Not so a device,
+/// which may only be inactive, and what lay in a folder that is missing or empty: nothing is
+/// mounted there.
+bool was_removed(const NewestDataOf& newest, std::string_view node) {
+    if (!newest.runs_on.starts_with('/') || newest.runs_on.starts_with("/dev/") ||
+        (!newest.node.empty() && newest.node != node)) {
+        return false;
+    }
+    const auto gone = bounded_by_files<bool>(
+        newest.runs_on, [path = std::filesystem::path(newest.runs_on)]() -> Result<bool> {
+            std::error_code error;
+            const bool there = std::filesystem::exists(path, error);
+            return !there && !error && !std::filesystem::is_empty(path.parent_path(), error) &&
+                   !error;
+        });
+    return gone && *gone;
+}
+
+Error left_out(const std::string& target, const std::string& where) {
+    return {ErrorKind::conflict,
+            fmt::format("the newest data of disk {} is in {}: merge and delete that, or name it in "
+                        "config",
+                        printable(target, 16), where)};
+}
+
+void note_newest_data(const Context& context, const NewestData& newest) {
+    const NewestData known = context.newest.read();
+    if (known == newest && !context.newest.untold()) {
+        return;
+    }
+    context.newest.set_untold(true); // first: whatever happens now, it is told in the end
+    context.newest.write(newest);
+    for (const NewestDataOf& disk : newest) {
+        if (std::find(known.begin(), known.end(), disk) == known.end()) {
+            log::warning("disk {} of the guest writes to {}, its file says {}: a start from the "
+                         "file would lose what was written since",
+                         disk.target, disk.runs_on, disk.file_says);
+        }
+    }
+    tell_cluster(context, newest);
+}
+
+/// What the command says while it moves or restores a disk.
+Status check_mark(const ocf::Request& request, const Definition& definition) {
+    if (const auto why = request.meta(vm_attribute::start_refused); !why.empty()) {
+        return fail(ErrorKind::conflict, printable(why, 100) + ": see \"twinsite status\"");
+    }
+    const std::string required(request.meta(vm_attribute::required_disk));
+    if (!required.empty() &&
+        std::ranges::count(definition.disks, required, &hypervisor::Disk::source) == 0) {
+        return fail(ErrorKind::conflict, "a disk has moved, and this node's config still names the "
+                                         "old one: see \"twinsite status\"");
+    }
+    return {};
+}
+
 } // namespace
 
 ocf::Outcome check_health(const Context& context, const Definition& definition, unsigned level,
@@ -106,6 +170,95 @@ ocf::Outcome wait_for_health(const Context& context, const Definition& definitio
         return outcome.code == ocf::ExitCode::success;
     });
     return outcome;
+}
+
+// A snapshot that nobody merged, a disk copied to another place: the guest then writes where its
+// file does not point, and a start from the file would lose all of that.
+
+std::vector<DiskDrift> look_at_disks(const Context& context, const Definition& definition,
+                                     const Deadline& deadline) {
+    auto running =
+        running_definition(context, definition.identity, deadline.within(context.clock, timeout));
+    if (!running || running->disks.empty()) {
+        return {};
+    }
+    // A disk may have been left and come back to since the start: a snapshot that the file names
+    // by now, and that was merged after all.
+    for (const auto& [target, source] : context.newest.settled_on()) {
+        const auto started = running->started_with.find(target);
+        if (started != running->started_with.end()) {
+            started->second = source;
+        }
+    }
+    auto drift = hypervisor::disk_drift(definition, *running);
+    NewestData newest = newest_data_of(drift, context.request.meta("on_node"));
+    if (newest.empty()) {
+        context.newest.settle(running->disks);
+    }
+    const NewestData known = context.newest.read();
+    newest.insert(newest.end(), known.begin(), known.end());
+    note_newest_data(context, still_used(newest, running->disks));
+    return drift;
+}
+
+void tell_cluster(const Context& context, const NewestData& newest) {
+    const auto told =
+        newest.empty()
+            ? change_resource(context, {"--meta", "--delete-parameter", newest_data_attribute})
+            : change_resource(context, {"--meta", "--set-parameter", newest_data_attribute,
+                                        "--parameter-value", to_text(newest)});
+    context.newest.set_untold(!told);
+    if (!told) {
+        log::info("the other nodes do not learn where its newest data is: {}",
+                  told.error().message);
+    }
+}
+
+ocf::Outcome check_disks(const Context& context, const Definition& definition,
+                         const Deadline& deadline) {
+    const auto drift = look_at_disks(context, definition, deadline);
+    return drift.empty() ? ocf::Outcome::ok()
+                         : ocf::Outcome::of(ocf::ExitCode::degraded,
+                                            sentence(drift.front(), definition.identity.name));
+}
+
+NewestData known_newest_data(const Context& context) {
+    NewestData known = context.newest.read();
+    const NewestData told = parse_newest_data(context.request.meta(newest_data_attribute));
+    known.insert(known.end(), told.begin(), told.end());
+    return known;
+}
+
+Status check_newest_data(const Context& context, const Definition& definition) {
+    TRY(check_mark(context.request, definition));
+    const std::string node(context.request.meta("on_node"));
+    const NewestData known = known_newest_data(context);
+    for (const hypervisor::Disk& disk : definition.disks) {
+        for (const NewestDataOf& newest : known) {
+            // An administrator who named another disk since has decided; not so one who only
+            // changed its bus, and so its target.
+            const bool same = newest.target == disk.target || !disk.source.empty();
+            if (same && newest.file_says == disk.source && !was_removed(newest, node)) {
+                const bool elsewhere = !newest.node.empty() && newest.node != node;
+                return fail(left_out(disk.target,
+                                     elsewhere ? fmt::format("{} ({})", newest.runs_on, newest.node)
+                                               : newest.runs_on));
+            }
+        }
+        if (disk.kind != hypervisor::DiskKind::file || disk.read_only || disk.transient) {
+            continue;
+        }
+        using Overlay = std::optional<std::filesystem::path>;
+        const auto overlay = bounded_by_files<Overlay>(
+            disk.source,
+            [image = disk.source, settled = context.newest.settled()]() -> Result<Overlay> {
+                return hypervisor::newer_overlay(image, settled);
+            });
+        if (overlay && *overlay) {
+            return fail(left_out(disk.target, (*overlay)->string()));
+        }
+    }
+    return {};
 }
 
 } // namespace twinsite::vm

@@ -1,19 +1,15 @@
 // What one action of the agent works with.
 #pragma once
 
-#include "agents/vm/guest_health.hpp"
+#include "agents/vm/grace_periods.hpp"
 #include "agents/vm/judge.hpp"
 #include "agents/vm/migration_file.hpp"
 #include "agents/vm/newest_data.hpp"
 #include "agents/vm/resource_identity.hpp"
 #include "agents/vm/settings.hpp"
-#include "agents/vm/storage_loss.hpp"
 #include "ocf/agent.hpp"
 
-#include <twinsite/hypervisor/guest_agent.hpp>
 #include <twinsite/hypervisor/hypervisor.hpp>
-#include <twinsite/hypervisor/maintenance.hpp>
-#include <twinsite/hypervisor/migration.hpp>
 #include <twinsite/hypervisor/storage_probe.hpp>
 #include <twinsite/process/command.hpp>
 

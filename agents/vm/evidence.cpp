@@ -1,6 +1,6 @@
 #include "agents/vm/evidence.hpp"
 
-#include "agents/vm/state_file.hpp"
+#include "agents/vm/saving.hpp"
 #include "agents/vm/storage_watch.hpp"
 #include "ocf/node_daemon.hpp"
 

@@ -1,6 +1,5 @@
 #include "agents/vm/around_start.hpp"
 #include "agents/vm/context.hpp"
-#include "agents/vm/disk_outage.hpp"
 #include "agents/vm/handover.hpp"
 #include "agents/vm/identification.hpp"
 #include "agents/vm/saving.hpp"
@@ -8,7 +7,7 @@
 #include "agents/vm/vm_agent.hpp"
 
 #include <twinsite/base/text.hpp>
-#include <twinsite/base/vm_attributes.hpp>
+#include <twinsite/base/vm_conventions.hpp>
 #include <twinsite/hypervisor/libvirt.hpp>
 #include <twinsite/log/log.hpp>
 

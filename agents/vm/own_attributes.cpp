@@ -2,7 +2,7 @@
 
 #include "agents/vm/newest_data.hpp"
 
-#include <twinsite/base/vm_attributes.hpp>
+#include <twinsite/base/vm_conventions.hpp>
 #include <twinsite/xml/document.hpp>
 
 #include <fmt/format.h>

@@ -1,7 +1,7 @@
 #include "agents/vm/settings.hpp"
 
-#include <twinsite/base/migration_route.hpp>
 #include <twinsite/base/text.hpp>
+#include <twinsite/base/vm_conventions.hpp>
 #include <twinsite/log/log.hpp>
 
 #include <fmt/format.h>

@@ -1,6 +1,5 @@
+#include "agents/vm/checks.hpp"
 #include "agents/vm/context.hpp"
-#include "agents/vm/disk_outage.hpp"
-#include "agents/vm/disks.hpp"
 #include "agents/vm/handover.hpp"
 #include "agents/vm/identification.hpp"
 #include "agents/vm/saving.hpp"

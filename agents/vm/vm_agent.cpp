@@ -2,7 +2,6 @@
 
 #include "agents/vm/checks.hpp"
 #include "agents/vm/context.hpp"
-#include "agents/vm/disks.hpp"
 #include "agents/vm/evidence.hpp"
 #include "agents/vm/identification.hpp"
 #include "agents/vm/saving.hpp"

@@ -1,8 +1,7 @@
+#include "cli/command.hpp"
 #include "cli/disks/commands.hpp"
 #include "cli/disks/storage.hpp"
-#include "cli/json.hpp"
-#include "cli/local_node.hpp"
-#include "cli/progress.hpp"
+#include "cli/output.hpp"
 
 #include <twinsite/backup/store.hpp>
 #include <twinsite/base/file.hpp>

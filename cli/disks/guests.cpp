@@ -1,14 +1,14 @@
 #include "cli/disks/guests.hpp"
 
+#include "cli/command.hpp"
 #include "cli/disks/commands.hpp"
-#include "cli/local_node.hpp"
 
 #include <twinsite/backup/blocks.hpp>
 #include <twinsite/base/file.hpp>
 #include <twinsite/base/text.hpp>
 #include <twinsite/site/disk_move.hpp>
 #include <twinsite/site/ids.hpp>
-#include <twinsite/site/vm_mark.hpp>
+#include <twinsite/site/marks.hpp>
 
 #include <fmt/format.h>
 

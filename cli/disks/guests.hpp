@@ -3,7 +3,7 @@
 
 #include "cli/command.hpp"
 #include "cli/live.hpp"
-#include "cli/named_disk.hpp"
+#include "cli/names.hpp"
 
 #include <twinsite/deploy/session.hpp>
 #include <twinsite/site/cib_values.hpp>
@@ -36,7 +36,7 @@ Status check_runs_as_configured(Session& host, const site::Topology& topology,
 /// Where VM runs; "" when it is known to be stopped. Error conflict: that is changing, or unknown.
 Result<std::string> host_of(const site::ClusterState& state, const std::string& vm);
 
-/// The mark of VM becomes VALUES (vm_mark.hpp); none removes it. THROUGH: a session with any node.
+/// The mark of VM becomes VALUES (marks.hpp); none removes it. THROUGH: a session with any node.
 Status set_mark(Session& through, const std::string& vm, const site::Values& values);
 /// Error conflict: VM has a mark.
 Status check_unmarked(const site::Xml& cib, const std::string& vm);

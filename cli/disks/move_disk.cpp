@@ -1,11 +1,10 @@
 // A running guest's disk is copied to another volume by its qemu; switchover.hpp has the end.
+#include "cli/command.hpp"
 #include "cli/disks/commands.hpp"
 #include "cli/disks/switchover.hpp"
 #include "cli/edited_topology.hpp"
-#include "cli/local_node.hpp"
-#include "cli/named_disk.hpp"
+#include "cli/names.hpp"
 
-#include <twinsite/base/data_size.hpp>
 #include <twinsite/base/text.hpp>
 #include <twinsite/config/topology_file.hpp>
 

@@ -1,9 +1,8 @@
+#include "cli/command.hpp"
 #include "cli/disks/commands.hpp"
 #include "cli/disks/storage.hpp"
 #include "cli/edited_topology.hpp"
-#include "cli/json.hpp"
-#include "cli/local_node.hpp"
-#include "cli/progress.hpp"
+#include "cli/output.hpp"
 
 #include <twinsite/base/table.hpp>
 #include <twinsite/base/text.hpp>

@@ -1,12 +1,12 @@
 #include "cli/disks/storage.hpp"
 
-#include "cli/local_node.hpp"
-#include "cli/progress.hpp"
+#include "cli/command.hpp"
+#include "cli/output.hpp"
 
-#include <twinsite/base/vm_attributes.hpp>
+#include <twinsite/base/vm_conventions.hpp>
 #include <twinsite/site/disk_move.hpp>
 #include <twinsite/site/ids.hpp>
-#include <twinsite/site/vm_mark.hpp>
+#include <twinsite/site/marks.hpp>
 
 #include <fmt/format.h>
 

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "cli/disks/guests.hpp"
-#include "cli/disks/quiesce.hpp"
+#include "cli/disks/subject.hpp"
 
 #include <twinsite/backup/blocks.hpp>
 #include <twinsite/backup/snapshot.hpp>

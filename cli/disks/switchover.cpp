@@ -1,15 +1,14 @@
 #include "cli/disks/switchover.hpp"
 
+#include "cli/command.hpp"
 #include "cli/disks/commands.hpp"
 #include "cli/fleet.hpp"
-#include "cli/local_node.hpp"
-#include "cli/named_disk.hpp"
+#include "cli/names.hpp"
 
 #include <twinsite/base/file.hpp>
 #include <twinsite/base/text.hpp>
-#include <twinsite/config/edit.hpp>
 #include <twinsite/config/topology_file.hpp>
-#include <twinsite/site/vm_mark.hpp>
+#include <twinsite/site/marks.hpp>
 
 #include <fmt/format.h>
 

@@ -3,7 +3,7 @@
 #pragma once
 
 #include "cli/disks/guests.hpp"
-#include "cli/progress.hpp"
+#include "cli/output.hpp"
 
 #include <twinsite/site/disk_move.hpp>
 

@@ -1,4 +1,4 @@
-#include "fencing/api/input.hpp"
+#include "fencing/api/program.hpp"
 
 #include <twinsite/base/text.hpp>
 

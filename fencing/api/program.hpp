@@ -2,6 +2,9 @@
 // stdin, metadata and manual (ClusterLabs/fence-agents, doc/FenceAgentAPI.md).
 #pragma once
 
+#include <twinsite/base/result.hpp>
+
+#include <map>
 #include <span>
 #include <string>
 #include <string_view>
@@ -46,5 +49,37 @@ struct Program {
 
 /// What every fence agent can be told: how much it says, and --version and --help.
 const std::vector<Option>& common_options();
+
+// The words a caller used, before anybody asks what they mean.
+
+struct Input {
+    /// By option name. "port" is kept apart from "plug": Pacemaker sets it by itself.
+    std::map<std::string, std::string, std::less<>> values;
+    std::string node_name;             ///< the node Pacemaker wants fenced; "" outside a cluster
+    std::vector<std::string> warnings; ///< for the log
+};
+
+/// Lines "key=value", as the fence agent API has them: blank lines and those with '#' in front are
+/// skipped, one pair of outer quotes is removed, the last value wins, unknown keys are a warning.
+Input read_stdin_text(const Program& program, std::string_view text);
+
+/// Long and short options. Error invalid_config for what is no option.
+Result<Input> read_command_line(const Program& program, std::span<const char* const> arguments);
+
+/// From the command line if there is one, else from stdin, of which 1 MiB is read at most.
+Result<Input> read_input(const Program& program, std::span<const char* const> arguments);
+
+// What a fence agent says of itself, made from its table.
+
+/// XML of the fence agent API.
+std::string metadata(const Program& program);
+/// The manual, in the format of man(7).
+std::string manual(const Program& program);
+/// What --help prints.
+std::string usage(const Program& program);
+
+/// Prints what INPUT asks for, if that needs neither parameters nor a device. False for other
+/// actions.
+bool print_document(const Program& program, const Input& input, std::string_view action);
 
 } // namespace twinsite::fencing

@@ -1,7 +1,5 @@
 // fence_arbiter: what the witness knows of a lost host, for Pacemaker's fencing levels.
-#include "fencing/api/documents.hpp"
-#include "fencing/api/input.hpp"
-#include "options.hpp"
+#include "fencing/api/program.hpp"
 #include "steps.hpp"
 
 #include <twinsite/base/text.hpp>

@@ -1,4 +1,4 @@
-#include "options.hpp"
+#include "steps.hpp"
 
 #include <twinsite/arbiter/client.hpp>
 

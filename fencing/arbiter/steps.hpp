@@ -56,4 +56,8 @@ private:
     Deadline deadline_;
 };
 
+// What fence_arbiter can be told.
+
+const Program& arbiter_program();
+
 } // namespace twinsite::fencing

@@ -1,7 +1,6 @@
 // fence_netpdu: fencing through networked power outlets.
 #include "agent.hpp"
-#include "fencing/api/documents.hpp"
-#include "fencing/api/input.hpp"
+#include "fencing/api/program.hpp"
 #include "settings.hpp"
 
 #include <twinsite/base/text.hpp>

@@ -1,7 +1,6 @@
 // What a caller wants, checked and typed.
 #pragma once
 
-#include "fencing/api/input.hpp"
 #include "fencing/api/program.hpp"
 
 #include <twinsite/base/deadline.hpp>

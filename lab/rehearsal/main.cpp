@@ -1,5 +1,5 @@
 // What `twinsite rehearse` hands over to, with the arguments that it has checked.
-#include "cli/rehearse.hpp"
+#include "cli/arguments.hpp"
 #include "lab/rehearsal/rehearsal.hpp"
 #include "lab/rehearsal/report.hpp"
 

@@ -1,1 +1,2 @@
-twinsite_library(base SOURCES data_size.cpp deadline.cpp error.cpp file.cpp handle.cpp kernel_log.cpp local_socket.cpp markup.cpp opened_library.cpp table.cpp text.cpp)
+twinsite_library(base SOURCES deadline.cpp file.cpp handle.cpp kernel_log.cpp local_socket.cpp
+                              markup.cpp result.cpp table.cpp text.cpp)

@@ -1,5 +1,6 @@
 #include <twinsite/base/handle.hpp>
 
+#include <dlfcn.h>
 #include <unistd.h>
 
 namespace twinsite {
@@ -9,6 +10,16 @@ void FileDescriptor::reset() {
         ::close(descriptor_);
         descriptor_ = -1;
     }
+}
+
+OpenedLibrary::OpenedLibrary(std::initializer_list<const char*> names) {
+    for (const char* name : names) {
+        library_ = library_ == nullptr ? ::dlopen(name, RTLD_NOW | RTLD_LOCAL) : library_;
+    }
+}
+
+void* OpenedLibrary::symbol(const char* name) const {
+    return library_ == nullptr ? nullptr : ::dlsym(library_, name);
 }
 
 } // namespace twinsite

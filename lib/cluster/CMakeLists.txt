@@ -1,7 +1,6 @@
 pkg_check_modules(pacemaker_cib REQUIRED IMPORTED_TARGET pacemaker-cib)
 pkg_check_modules(libxml2 REQUIRED IMPORTED_TARGET libxml-2.0)
-twinsite_library(cluster SOURCES configuration.cpp scheduler.cpp simulation.cpp state.cpp
-                                 xml_bridge.cpp
+twinsite_library(cluster SOURCES configuration.cpp simulation.cpp
                  LINK twinsite_base twinsite_process twinsite_site twinsite_xml
                  PRIVATE PkgConfig::pacemaker_cib PkgConfig::libxml2)
 # Apart, so that the command does not load the executor's library.

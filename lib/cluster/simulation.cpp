@@ -1,11 +1,20 @@
-#include "lib/cluster/scheduler.hpp"
-
+#include <twinsite/base/deadline.hpp>
+#include <twinsite/base/result.hpp>
+#include <twinsite/cluster/configuration.hpp>
 #include <twinsite/cluster/simulation.hpp>
+#include <twinsite/process/command.hpp>
+#include <twinsite/site/cib_values.hpp>
 #include <twinsite/site/drain.hpp>
+#include <twinsite/site/xml.hpp>
+
+#include <fmt/format.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <optional>
+#include <string>
 #include <string_view>
+#include <vector>
 
 namespace twinsite::cluster {
 
@@ -13,6 +22,44 @@ namespace {
 
 using site::Movement;
 using site::MovementKind;
+using site::Xml;
+
+// Pacemaker's scheduler, asked through crm_simulate: what it prints is documented and the same in
+// Pacemaker 2 and 3, while the library behind it has given up its interface in between.
+
+/// TEXT is what crm_simulate printed.
+Result<site::Xml> parse_answer(std::string_view text) {
+    auto root = parse_xml(text);
+    if (!root) {
+        return fail(ErrorKind::protocol, "crm_simulate gave no XML");
+    }
+    const site::Xml* status = root->child("status");
+    if (status == nullptr || status->get("code") != "0") {
+        return fail(ErrorKind::protocol,
+                    fmt::format("crm_simulate failed: {}",
+                                status == nullptr ? "no status" : status->get("message")));
+    }
+    return root;
+}
+
+/// What it says of CIB; MORE are further options. Error protocol when it takes no such CIB.
+Result<site::Xml> ask_scheduler(process::CommandRunner& runner, const site::Xml& cib,
+                                const std::vector<std::string>& more, const Deadline& deadline) {
+    process::Command command;
+    command.argv = {"crm_simulate", "--xml-pipe", "--output-as=xml"};
+    command.argv.insert(command.argv.end(), more.begin(), more.end());
+    command.input = site::to_text(cib);
+    if (::geteuid() == 0) {
+        // It works on a file, by default below /var: which may be full just when somebody asks.
+        command.environment = {{"CIB_shadow_dir", "/run"}};
+    }
+    const auto output = TRY(runner.run(command, deadline));
+    if (!output.ok()) {
+        return fail(ErrorKind::protocol,
+                    fmt::format("crm_simulate failed: {}", output.error_text()));
+    }
+    return parse_answer(output.out);
+}
 
 /// mirror_red:0 is an instance of mirror_red.
 std::string base_id(std::string_view id) {
@@ -91,6 +138,103 @@ std::vector<Movement> movements_in(const site::Xml& answer) {
     return movements;
 }
 
+bool is_true(const Xml& element, std::string_view attribute) {
+    return element.get(attribute) == "true";
+}
+
+/// While something is done to a resource, that stands in the place of its role (Starting,
+/// Demoting). A copy on its way up or down may act as promoted.
+bool is_promoted(std::string_view role) {
+    return role == "Promoted" || role == "Master" || role == "Promoting" || role == "Demoting";
+}
+
+site::NodeState node_state(const Xml& node) {
+    site::NodeState state;
+    state.name = node.get("name");
+    state.online = is_true(node, "online");
+    state.unclean = is_true(node, "unclean");
+    state.standby = is_true(node, "standby");
+    state.maintenance = is_true(node, "maintenance");
+    state.pending = is_true(node, "pending");
+    state.dc = is_true(node, "is_dc");
+    return state;
+}
+
+/// Each instance of a clone is a resource of its own.
+void add_resource(const Xml& resource, site::ClusterState& state) {
+    const std::string_view full = resource.get("id"); // a unique clone's are mirror:0, mirror:1
+    const std::string id(full.substr(0, full.find(':')));
+    const std::string_view role = resource.get("role");
+    site::ResourceState& entry = state.resources[id];
+    entry.id = id;
+    for (const Xml& node : resource.children) {
+        if (node.name == "node") {
+            entry.running.push_back({std::string(node.get("name")), is_promoted(role)});
+        }
+    }
+    entry.failed = entry.failed || is_true(resource, "failed");
+    entry.blocked = entry.blocked || is_true(resource, "blocked");
+    entry.managed = entry.managed && is_true(resource, "managed");
+    if (resource.has("pending") || role.ends_with("ing")) {
+        entry.pending = resource.has("pending") ? resource.get("pending") : role;
+    }
+}
+
+/// Below PARENT, in groups, clones and bundles too.
+void add_resources(const Xml& parent, site::ClusterState& state) {
+    for (const Xml& child : parent.children) {
+        if (child.name == "resource") {
+            add_resource(child, state);
+        } else {
+            add_resources(child, state);
+        }
+    }
+}
+
+/// The scheduler shows a remote node as it was last heard of, also when the member that heard it is
+/// lost.
+void doubt_remote_node(site::NodeState& node, const site::ClusterState& state) {
+    if (const site::ResourceState* connection = state.resource(node.name)) {
+        for (const site::Instance& instance : connection->running) {
+            const site::NodeState* member = state.node(instance.node);
+            if (member != nullptr && member->unclean) {
+                node.online = false;
+                node.unclean = true;
+            }
+        }
+    }
+}
+
+Result<site::ClusterState> state_of(const Xml& cib, const Xml& answer) {
+    const Xml* status = answer.child("cluster_status");
+    const Xml* nodes = status == nullptr ? nullptr : status->child("nodes");
+    if (nodes == nullptr) {
+        return fail(ErrorKind::protocol, "crm_simulate says nothing of the cluster's nodes");
+    }
+    site::ClusterState state;
+    state.quorate = cib.get("have-quorum") == "1";
+    state.properties = site::cluster_options(cib);
+    const auto attributes = site::node_attributes(cib);
+    for (const Xml& node : nodes->children) {
+        site::NodeState& added = state.nodes.emplace_back(node_state(node));
+        if (added.dc) {
+            state.dc = added.name;
+        }
+        if (const auto its = attributes.find(added.name); its != attributes.end()) {
+            added.attributes.insert(its->second.begin(), its->second.end());
+        }
+    }
+    if (const Xml* resources = status->child("resources")) {
+        add_resources(*resources, state);
+    }
+    for (std::size_t i = 0; i < state.nodes.size(); ++i) {
+        if (nodes->children[i].get("type") == "remote") {
+            doubt_remote_node(state.nodes[i], state);
+        }
+    }
+    return state;
+}
+
 } // namespace
 
 Result<std::vector<Movement>> parse_simulation(std::string_view xml) {
@@ -110,8 +254,6 @@ Result<std::vector<Movement>> simulate(process::CommandRunner& runner, site::Xml
 
 namespace {
 
-using site::Xml;
-
 std::string id_of(const Xml& cib, std::string_view node) {
     const Xml* configuration = cib.child("configuration");
     const Xml* nodes = configuration == nullptr ? nullptr : configuration->child("nodes");
@@ -125,7 +267,7 @@ std::string id_of(const Xml& cib, std::string_view node) {
     return std::string(node);
 }
 
-Xml& state_of(Xml& cib, std::string_view node) {
+Xml& status_entry(Xml& cib, std::string_view node) {
     const std::string id = id_of(cib, node);
     Xml& status = cib.ensure("status");
     const auto found = std::find_if(status.children.begin(), status.children.end(),
@@ -205,25 +347,34 @@ void is_not_to_be_promoted(Xml& state, const std::string& mirror) {
 
 void happen(Xml& cib, const Event& event) {
     for (const FailedMirror& failed : event.failed_mirrors) {
-        is_not_to_be_promoted(state_of(cib, failed.node), failed.mirror);
+        is_not_to_be_promoted(status_entry(cib, failed.node), failed.mirror);
     }
     for (const std::string& node : event.failed_nodes) {
-        if (is_remote(state_of(cib, node))) {
+        if (is_remote(status_entry(cib, node))) {
             time_out_connection(cib.ensure("status"), node);
             keep_disconnected(cib, node);
         } else {
-            fails(state_of(cib, node));
+            fails(status_entry(cib, node));
         }
     }
     for (const std::string& node : event.lost_nodes) {
-        is_out_of_sight(state_of(cib, node));
-        if (is_remote(state_of(cib, node))) {
+        is_out_of_sight(status_entry(cib, node));
+        if (is_remote(status_entry(cib, node))) {
             keep_disconnected(cib, node);
         }
     }
     if (event.quorum_lost) {
         cib.set("have-quorum", "0");
     }
+}
+
+Result<site::ClusterState> parse_state(const Xml& cib, std::string_view answer) {
+    return state_of(cib, TRY(parse_answer(answer)));
+}
+
+Result<site::ClusterState> interpret(process::CommandRunner& runner, const Xml& cib,
+                                     const Deadline& deadline) {
+    return state_of(cib, TRY(ask_scheduler(runner, cib, {}, deadline)));
 }
 
 } // namespace twinsite::cluster

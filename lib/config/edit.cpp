@@ -1,5 +1,5 @@
 #include <twinsite/base/text.hpp>
-#include <twinsite/config/edit.hpp>
+#include <twinsite/config/topology_file.hpp>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>

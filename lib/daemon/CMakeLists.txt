@@ -1,1 +1,1 @@
-twinsite_library(daemon SOURCES client.cpp message.cpp LINK twinsite_base)
+twinsite_library(daemon SOURCES protocol.cpp LINK twinsite_base)

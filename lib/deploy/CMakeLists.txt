@@ -1,2 +1,3 @@
-twinsite_library(deploy SOURCES corosync_settings.cpp errand.cpp errand_text.cpp look.cpp look_at_storage.cpp node_files.cpp plan.cpp preflight.cpp session.cpp sync.cpp volumes.cpp
+twinsite_library(deploy SOURCES corosync_settings.cpp errand.cpp look.cpp node_files.cpp plan.cpp
+                                preflight.cpp session.cpp sync.cpp volumes.cpp
                  LINK twinsite_base twinsite_process twinsite_site PRIVATE nlohmann_json::nlohmann_json)

@@ -1,7 +1,7 @@
 #include "lib/deploy/disks.hpp"
 
-#include <twinsite/base/migration_route.hpp>
 #include <twinsite/base/text.hpp>
+#include <twinsite/base/vm_conventions.hpp>
 #include <twinsite/deploy/preflight.hpp>
 
 #include <fmt/format.h>

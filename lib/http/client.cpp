@@ -1,7 +1,6 @@
 // The only place that includes libcurl. It is loaded when it is used: linked, its thirty libraries
 // would cost every fencing over SNMP more than the fencing itself.
 #include <twinsite/base/handle.hpp>
-#include <twinsite/base/opened_library.hpp>
 #include <twinsite/base/text.hpp>
 #include <twinsite/http/client.hpp>
 

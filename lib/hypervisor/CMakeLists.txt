@@ -5,7 +5,8 @@ find_package(Threads REQUIRED)
 twinsite_library(
   hypervisor
   SOURCES definition.cpp disk_drift.cpp domain.cpp guest_process.cpp libvirt.cpp
-          libvirt_connection.cpp libvirt_events.cpp libvirt_guest_agent.cpp libvirt_launch.cpp libvirt_maintenance.cpp libvirt_migration.cpp libvirt_state.cpp libvirt_target.cpp outgoing_connections.cpp overlay_search.cpp process_folder.cpp
-          resource_mark.cpp status_files.cpp storage_probe.cpp tcp_connect.cpp trial_domain.cpp
+          libvirt_connection.cpp libvirt_events.cpp libvirt_launch.cpp libvirt_maintenance.cpp
+          libvirt_migration.cpp libvirt_state.cpp libvirt_target.cpp outgoing_connections.cpp
+          process_folder.cpp resource_mark.cpp status_files.cpp storage_probe.cpp
   LINK twinsite_base twinsite_initiator twinsite_xml Threads::Threads
   PRIVATE PkgConfig::libvirt nlohmann_json::nlohmann_json ${CMAKE_DL_LIBS})

@@ -1,6 +1,5 @@
 #include "lib/hypervisor/resource_mark.hpp"
 
-#include <twinsite/base/data_size.hpp>
 #include <twinsite/base/text.hpp>
 #include <twinsite/hypervisor/definition.hpp>
 

@@ -1,6 +1,4 @@
 #include "lib/hypervisor/libvirt_implementation.hpp"
-#include "lib/hypervisor/libvirt_migration.hpp"
-#include "lib/hypervisor/libvirt_state.hpp"
 #include "lib/hypervisor/resource_mark.hpp"
 
 #include <twinsite/base/file.hpp>

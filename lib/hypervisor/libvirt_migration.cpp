@@ -1,5 +1,4 @@
-#include "lib/hypervisor/libvirt_migration.hpp"
-
+#include "lib/hypervisor/libvirt_implementation.hpp"
 #include "lib/hypervisor/outgoing_connections.hpp"
 #include "lib/hypervisor/typed_parameters.hpp"
 

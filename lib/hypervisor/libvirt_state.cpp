@@ -1,6 +1,5 @@
-#include "lib/hypervisor/libvirt_state.hpp"
-
 #include "lib/hypervisor/libvirt_connection.hpp"
+#include "lib/hypervisor/libvirt_implementation.hpp"
 #include "lib/hypervisor/typed_parameters.hpp"
 
 #include <twinsite/base/text.hpp>

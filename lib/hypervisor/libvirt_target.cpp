@@ -1,5 +1,4 @@
-#include "lib/hypervisor/libvirt_migration.hpp"
-#include "lib/hypervisor/libvirt_state.hpp"
+#include "lib/hypervisor/libvirt_implementation.hpp"
 
 #include <twinsite/xml/document.hpp>
 

@@ -1,6 +1,6 @@
 #include "lib/hypervisor/outgoing_connections.hpp"
 
-#include <twinsite/base/error.hpp>
+#include <twinsite/base/result.hpp>
 #include <twinsite/base/text.hpp>
 
 #include <fmt/format.h>

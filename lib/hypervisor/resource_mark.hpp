@@ -2,8 +2,8 @@
 // carries it along with migrations, and keeps it in its status files.
 #pragma once
 
-#include "lib/hypervisor/launch_xml.hpp"
-
+#include <twinsite/base/result.hpp>
+#include <twinsite/hypervisor/definition.hpp>
 #include <twinsite/hypervisor/hypervisor.hpp>
 #include <twinsite/xml/document.hpp>
 
@@ -32,5 +32,23 @@ std::map<std::string, std::string> started_disks(const xml::Element& domain);
 /// Whether a <domain> carries the mark of this resource, or of any.
 bool carries_mark(const xml::Element& domain, std::string_view resource);
 bool carries_mark(const xml::Element& domain);
+
+// What a start adds to a domain's XML, and what takes it out again.
+
+/// The XML of a domain as a start hands it to libvirt: with Mark::in_start instead of any other
+/// mark, with what its disks are, and with an emulated TPM that outlives the domain (libvirt
+/// otherwise erases its state with every transient domain that ends). One without a UUID gets
+/// UUID, unless that is "". Unchanged when it is no XML.
+std::string launch_xml(const std::string& xml, std::string_view resource,
+                       const std::string& uuid = {});
+
+/// The XML of a domain without anything of ours in its metadata. Unchanged when it has none.
+std::string without_mark(const std::string& xml);
+
+// A domain that is only created to see whether a guest's disks open on a host.
+
+/// Its XML: the guest's iSCSI disks, read-only, on the guest's kind of machine, and nothing else of
+/// it. Error not_found when the guest has none.
+Result<std::string> trial_domain(const Definition& definition);
 
 } // namespace twinsite::hypervisor

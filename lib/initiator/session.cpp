@@ -1,5 +1,4 @@
 #include <twinsite/base/handle.hpp>
-#include <twinsite/base/opened_library.hpp>
 #include <twinsite/base/text.hpp>
 #include <twinsite/initiator/session.hpp>
 

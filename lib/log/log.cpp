@@ -1,5 +1,4 @@
-#include "lib/log/qb_library.hpp"
-
+#include <twinsite/base/handle.hpp>
 #include <twinsite/base/text.hpp>
 #include <twinsite/log/log.hpp>
 
@@ -8,10 +7,43 @@
 
 #include <algorithm>
 #include <atomic>
+#include <optional>
 
 namespace twinsite::log {
 
 namespace {
+
+// libqb, loaded when it is needed. It brings libsystemd and six more libraries: half of what a
+// monitor that has nothing to say would cost.
+
+/// libqb's functions under their own names without the prefix.
+struct QbLibrary {
+    decltype(&::qb_log_init) init = nullptr;
+    decltype(&::qb_log_fini) fini = nullptr;
+    decltype(&::qb_log_ctl) ctl = nullptr;
+    decltype(&::qb_log_filter_ctl) filter_ctl = nullptr;
+    decltype(&::qb_log_format_set) format_set = nullptr;
+    decltype(&::qb_log_from_external_source) from_external_source = nullptr;
+};
+
+std::optional<QbLibrary> load() {
+    QbLibrary qb;
+    const bool complete = OpenedLibrary({TWINSITE_LIBQB})
+                              .find(qb.init, "qb_log_init")
+                              .find(qb.fini, "qb_log_fini")
+                              .find(qb.ctl, "qb_log_ctl")
+                              .find(qb.filter_ctl, "qb_log_filter_ctl")
+                              .find(qb.format_set, "qb_log_format_set")
+                              .find(qb.from_external_source, "qb_log_from_external_source")
+                              .complete();
+    return complete ? std::optional(qb) : std::nullopt;
+}
+
+/// Loads it on the first call. Null: it is not installed, or is another library.
+const QbLibrary* qb_library() {
+    static const std::optional<QbLibrary> library = load();
+    return library ? &*library : nullptr;
+}
 
 constexpr const char* source = "log.cpp";
 

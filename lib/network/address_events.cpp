@@ -1,6 +1,6 @@
-#include "lib/network/netlink_messages.hpp"
+#include "lib/network/netlink.hpp"
 
-#include <twinsite/network/address_events.hpp>
+#include <twinsite/network/network.hpp>
 
 #include <linux/rtnetlink.h>
 #include <netlink/msg.h>

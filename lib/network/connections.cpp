@@ -1,6 +1,6 @@
-#include "lib/network/netlink_socket.hpp"
+#include "lib/network/netlink.hpp"
 
-#include <twinsite/network/connections.hpp>
+#include <twinsite/network/network.hpp>
 
 #include <linux/inet_diag.h>
 #include <linux/sock_diag.h>

@@ -1,4 +1,4 @@
-#include "lib/network/netlink_messages.hpp"
+#include "lib/network/netlink.hpp"
 
 #include <linux/fib_rules.h>
 #include <linux/if.h>

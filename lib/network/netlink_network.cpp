@@ -1,5 +1,4 @@
-#include "lib/network/netlink_messages.hpp"
-#include "lib/network/netlink_socket.hpp"
+#include "lib/network/netlink.hpp"
 
 #include <twinsite/base/deadline.hpp>
 #include <twinsite/base/file.hpp>

@@ -1,4 +1,4 @@
-#include "lib/network/netlink_socket.hpp"
+#include "lib/network/netlink.hpp"
 
 #include <fmt/format.h>
 #include <linux/netlink.h>

@@ -4,29 +4,9 @@ pkg_check_modules(netsnmp REQUIRED IMPORTED_TARGET netsnmp)
 find_package(nlohmann_json 3.11 REQUIRED)
 twinsite_library(
   power
-  SOURCES decode.cpp
-          detection.cpp
-          http_device.cpp
-          http_model.cpp
-          json_reader.cpp
-          model.cpp
-          model_files.cpp
-
-          net_snmp.cpp
-
-          net_snmp_library.cpp
-          net_snmp_session.cpp
-          oid.cpp
-
-          outlet.cpp
-          plugs.cpp
-
-          snmp_client.cpp
-          snmp_device.cpp
-          snmp_model.cpp
-          snmp_responder.cpp
-          switching.cpp
-          table_walk.cpp
+  SOURCES detection.cpp http_device.cpp http_model.cpp json_reader.cpp model.cpp
+          model_files.cpp net_snmp.cpp net_snmp_library.cpp net_snmp_session.cpp oid.cpp outlet.cpp
+          plugs.cpp snmp_client.cpp snmp_device.cpp snmp_model.cpp snmp_responder.cpp switching.cpp
   LINK twinsite_base twinsite_http
   PRIVATE PkgConfig::netsnmp ${CMAKE_DL_LIBS} nlohmann_json::nlohmann_json)
 twinsite_soname(netsnmp_soname netsnmp ${netsnmp_LINK_LIBRARIES})

@@ -1,7 +1,5 @@
 #include "net_snmp.hpp"
 
-#include "net_snmp_library.hpp"
-
 #include <twinsite/base/text.hpp>
 
 #include <fmt/format.h>

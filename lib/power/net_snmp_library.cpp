@@ -1,6 +1,6 @@
-#include "net_snmp_library.hpp"
+#include "net_snmp.hpp"
 
-#include <twinsite/base/opened_library.hpp>
+#include <twinsite/base/handle.hpp>
 
 namespace twinsite::power::net_snmp {
 

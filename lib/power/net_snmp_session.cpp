@@ -1,7 +1,5 @@
 #include "net_snmp_session.hpp"
 
-#include "net_snmp_library.hpp"
-
 #include <fmt/format.h>
 #include <sys/select.h>
 

@@ -1,5 +1,4 @@
 // The client's questions, and how it reads their answers.
-#include "net_snmp_library.hpp"
 #include "net_snmp_session.hpp"
 
 #include <twinsite/base/text.hpp>

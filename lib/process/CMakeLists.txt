@@ -1,1 +1,1 @@
-twinsite_library(process SOURCES background.cpp command.cpp dialogue.cpp line_stream.cpp privileges.cpp service_manager.cpp spawn.cpp system_command_runner.cpp LINK twinsite_base)
+twinsite_library(process SOURCES background.cpp command.cpp pipes.cpp service.cpp spawn.cpp LINK twinsite_base)

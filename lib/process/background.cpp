@@ -1,8 +1,6 @@
-#include "lib/process/background.hpp"
-
 #include <twinsite/base/file.hpp>
 #include <twinsite/base/text.hpp>
-#include <twinsite/process/locked_background.hpp>
+#include <twinsite/process/background.hpp>
 
 #include <fcntl.h>
 #include <fmt/format.h>

@@ -1,4 +1,4 @@
-#include <twinsite/base/opened_library.hpp>
+#include <twinsite/base/handle.hpp>
 #include <twinsite/quorum/device.hpp>
 
 #include <corosync/votequorum.h>

@@ -1,10 +1,9 @@
 // crm_mon's XML as DRBD's fence handler reads it, and the marker of a split brain from a node
 // attribute.
-#include "agents/mirror/handler/cluster_status.hpp"
-
+#include "agents/mirror/handler/handler.hpp"
 #include "tests/fuzz/input.hpp"
 
-#include <twinsite/site/split_marker.hpp>
+#include <twinsite/site/marks.hpp>
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
     const std::string text = twinsite::fuzz::Input(data, size).text();

@@ -5,7 +5,7 @@
 
 #include <twinsite/mirror/decision.hpp>
 #include <twinsite/mirror/generation.hpp>
-#include <twinsite/mirror/send_queue.hpp>
+#include <twinsite/mirror/observation.hpp>
 
 #include <algorithm>
 

@@ -1,10 +1,9 @@
 // The texts that an iSCSI target is specified with. What was accepted is written into LIO's tree
 // and into tgt's requests, where a slash, a comma or a blank would be something else.
-#include "lib/target/lio/layout.hpp"
+#include "lib/target/lio/inventory.hpp"
 #include "tests/fuzz/input.hpp"
 
 #include <twinsite/base/text.hpp>
-#include <twinsite/target/identity.hpp>
 #include <twinsite/target/specification.hpp>
 
 #include <algorithm>

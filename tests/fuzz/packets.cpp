@@ -1,7 +1,6 @@
 // ARP and neighbour discovery: whoever is on the segment sends them.
 #include "lib/network/packets.hpp"
 
-#include "lib/network/claims.hpp"
 #include "tests/fuzz/input.hpp"
 
 #include <array>

@@ -4,11 +4,8 @@
 
 #include "tests/support/fake_clock.hpp"
 
-#include <twinsite/hypervisor/guest_agent.hpp>
 #include <twinsite/hypervisor/guest_process.hpp>
 #include <twinsite/hypervisor/hypervisor.hpp>
-#include <twinsite/hypervisor/maintenance.hpp>
-#include <twinsite/hypervisor/migration.hpp>
 #include <twinsite/hypervisor/storage_probe.hpp>
 #include <twinsite/process/command.hpp>
 

@@ -1,9 +1,8 @@
-#include "agents/mirror/handler/cluster_status.hpp"
-
+#include "agents/mirror/handler/handler.hpp"
 #include "agents/mirror/promotion_ban.hpp"
 
 #include <twinsite/base/text.hpp>
-#include <twinsite/mirror/accepted_loss.hpp>
+#include <twinsite/mirror/fence.hpp>
 #include <twinsite/xml/document.hpp>
 
 #include <fmt/format.h>

@@ -1,14 +1,12 @@
 #include "agents/mirror/handler/handler.hpp"
 
 #include "agents/mirror/fence_review.hpp"
-#include "agents/mirror/handler/cluster_status.hpp"
 #include "agents/mirror/promotion_ban.hpp"
 
 #include <twinsite/attrd/node_attribute.hpp>
 #include <twinsite/base/file.hpp>
 #include <twinsite/base/text.hpp>
 #include <twinsite/log/log.hpp>
-#include <twinsite/mirror/accepted_loss.hpp>
 #include <twinsite/mirror/fence.hpp>
 #include <twinsite/mirror/run_state.hpp>
 

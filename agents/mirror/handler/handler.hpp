@@ -3,7 +3,6 @@
 
 #include "agents/mirror/arbitration.hpp"
 #include "agents/mirror/caretaker.hpp"
-#include "agents/mirror/handler/handler_call.hpp"
 #include "agents/mirror/promotion_ban.hpp"
 
 #include <twinsite/base/deadline.hpp>
@@ -17,8 +16,36 @@
 #include <optional>
 #include <span>
 #include <string>
+#include <string_view>
 
 namespace twinsite::mirror {
+
+// What the handler needs of crm_mon's XML.
+
+struct ClusterNames {
+    std::string resource; ///< the DRBD resource
+    std::string mirror;   ///< the primitive's id in the cluster
+    std::string peer;     ///< the peer's node
+    std::string own_node;
+};
+
+/// TEXT is the output of `crm_mon -1 --output-as=xml` (Pacemaker 2.1 and 3.0). Errors: protocol.
+Result<PeerInCluster> parse_cluster_status(const std::string& text, const ClusterNames& names);
+
+// What drbdadm calls the handler for: its arguments and its environment.
+
+struct HandlerCall {
+    std::string event;     ///< fence-peer, after-resync-target, split-brain, ...
+    std::string resource;  ///< DRBD_RESOURCE
+    std::string peer;      ///< a node name, from DRBD_PEER (8.4) or DRBD_PEER_NODE_ID (9)
+    std::string mirror;    ///< the primitive's id; mirror_RESOURCE when not given
+    std::string own_node;  ///< uname -n
+    bool review = false;   ///< the monitor asks, not the kernel (fence_review.hpp)
+    int peer_node_id = -1; ///< DRBD_PEER_NODE_ID; -1 on 8.4
+
+    /// From argv and drbdadm's environment. Errors: invalid_config.
+    static Result<HandlerCall> from(std::span<const char* const> arguments);
+};
 
 class Handler {
 public:

@@ -1,6 +1,5 @@
-#include "agents/mirror/handler/handler_call.hpp"
-
 #include "agents/mirror/fence_review.hpp"
+#include "agents/mirror/handler/handler.hpp"
 #include "agents/mirror/promotion_ban.hpp"
 
 #include <twinsite/base/text.hpp>

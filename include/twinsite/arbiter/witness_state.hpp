@@ -2,16 +2,37 @@
 // be understood is left out: a word that nobody can read proves nothing.
 #pragma once
 
-#include <twinsite/arbiter/hosts.hpp>
-
+#include <cstddef>
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
 
 namespace twinsite::arbiter {
+
+// Which hosts of a cluster belong to which site, and how many of them need no witness.
+
+using Names = std::set<std::string, std::less<>>;
+
+struct Hosts {
+    std::map<std::string, Names, std::less<>> by_site{};
+
+    /// "" for a host that does not belong to the cluster.
+    [[nodiscard]] std::string site_of(std::string_view host) const;
+    [[nodiscard]] Names of(std::string_view site) const;
+    [[nodiscard]] Names all() const;
+    /// Votes of the quorum device (corosync.conf, quorum.device.votes): so many that Corosync's
+    /// quorum is one host more than the larger site has.
+    [[nodiscard]] std::size_t device_votes() const;
+    /// So many hosts together are quorate also without the device.
+    [[nodiscard]] std::size_t quorum() const;
+};
+
+Names both(const Names& one, const Names& other);
+Names without(const Names& all, const Names& taken);
 
 /// A key with what stands there; the revision is that of its last change (etcd: mod_revision).
 struct Entry {

@@ -54,4 +54,11 @@ Result<bool> parse_boolean(std::string_view text);
 [[nodiscard]] std::string no_such(std::string_view what, std::string_view name,
                                   std::span<const std::string> known);
 
+// Amounts of memory as libvirt's XML says them.
+
+/// AMOUNT, a whole number, of UNIT in bytes; units as libvirt takes them, in either case: b, bytes,
+/// KB (1000), k or KiB (1024) and so on to exabytes; "" is KiB. Not more than 2^60 bytes.
+/// Error invalid_config, with what cannot be read.
+Result<std::uint64_t> parse_data_size(std::string_view amount, std::string_view unit);
+
 } // namespace twinsite

@@ -2,7 +2,7 @@
 // after a command that is killed, hangs or loses its connection.
 #pragma once
 
-#include <twinsite/process/dialogue.hpp>
+#include <twinsite/process/pipes.hpp>
 
 #include <chrono>
 #include <functional>

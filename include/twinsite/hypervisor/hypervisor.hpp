@@ -3,8 +3,10 @@
 
 #include <twinsite/base/deadline.hpp>
 #include <twinsite/base/result.hpp>
+#include <twinsite/hypervisor/definition.hpp>
 #include <twinsite/hypervisor/domain.hpp>
 
+#include <filesystem>
 #include <functional>
 #include <optional>
 #include <string>
@@ -118,6 +120,108 @@ public:
     virtual Result<Job> job(const DomainIdentity& identity, const Deadline& deadline) = 0;
 
     virtual Result<HostResources> resources(const Deadline& deadline) = 0;
+};
+
+// Live migration out of this host.
+
+enum class Fit { yes, no, unknown };
+
+/// What the target's daemon says about taking a guest.
+struct TargetView {
+    bool already_active = false; ///< a domain of this UUID or name is active there
+    std::string active_name{};
+    std::uint64_t free_memory_kib = 0; ///< 0: it did not say
+    std::vector<std::string> missing_networks{};
+    std::vector<std::string> missing_bridges{};
+    Fit cpu = Fit::unknown;
+};
+
+class Migrator {
+public:
+    Migrator() = default;
+    Migrator(const Migrator&) = delete;
+    Migrator& operator=(const Migrator&) = delete;
+    virtual ~Migrator() = default;
+
+    /// Ask the target's daemon. Error unreachable or timeout when it does not answer.
+    virtual Result<TargetView> inspect_target(const std::string& daemon_uri,
+                                              const Definition& definition,
+                                              const Deadline& deadline) = 0;
+
+    /// Whether the guest's iSCSI disks open on another host: its daemon starts a domain that has
+    /// them read-only, never runs it, and destroys it at once (also when this connection breaks).
+    /// Success is positive evidence; an error is none for the contrary.
+    virtual Status open_disks_on(const std::string& daemon_uri, const Definition& definition,
+                                 const Deadline& deadline) = 0;
+
+    /// End the domain on another host; whether it was active there. Success is positive evidence
+    /// that it is not any more.
+    virtual Result<bool> destroy_on(const std::string& daemon_uri, const DomainIdentity& identity,
+                                    const Deadline& deadline) = 0;
+
+    using OnProgress = std::function<void(const MigrationProgress&)>;
+    /// Migrate live, this host's daemon talking to the target's. At the deadline the migration is
+    /// aborted, and the guest stays here; the call returns after the abort was confirmed, or, with
+    /// kind timeout, when ABORT_TIMEOUT after the deadline it was not. A guest that was to arrive
+    /// paused is then resumed at the target, if the target's daemon can be asked.
+    virtual Status migrate(const DomainIdentity& identity, const MigrationRequest& request,
+                           const OnProgress& progress, const Deadline& deadline) = 0;
+};
+
+// What a hypervisor offers around the life of a domain.
+
+class Maintenance {
+public:
+    Maintenance() = default;
+    Maintenance(const Maintenance&) = delete;
+    Maintenance& operator=(const Maintenance&) = delete;
+    virtual ~Maintenance() = default;
+
+    /// Write the running guest's memory to a file and end it.
+    virtual Status save(const DomainIdentity& identity, const std::filesystem::path& file,
+                        const Deadline& deadline) = 0;
+    /// Bring a saved guest back, paused like Hypervisor::create. The file stays.
+    virtual Status restore(const std::filesystem::path& file, const Deadline& deadline) = 0;
+    /// Bring a defined domain back from one of its snapshots, paused like Hypervisor::create.
+    virtual Status revert(const DomainIdentity& identity, const std::string& snapshot,
+                          const Deadline& deadline) = 0;
+    /// Start a virtual network, or a storage pool, unless it is active.
+    virtual Status activate_network(const std::string& name, const Deadline& deadline) = 0;
+    virtual Status activate_pool(const std::string& name, const Deadline& deadline) = 0;
+    /// The XML with which the running domain would start again as it is now, without our mark.
+    /// Error conflict when there is a definition of its own for it: that says how it starts next.
+    virtual Result<std::string> configuration(const DomainIdentity& identity,
+                                              const Deadline& deadline) = 0;
+    /// The XML of the domain as it runs.
+    virtual Result<std::string> live_description(const DomainIdentity& identity,
+                                                 const Deadline& deadline) = 0;
+    /// Whether the daemon itself starts the domain at boot.
+    virtual Result<bool> autostarts(const DomainIdentity& identity, const Deadline& deadline) = 0;
+    /// The target of a disk that a write failed on for want of space, while the guest is paused for
+    /// it; "" when there is none.
+    virtual Result<std::string> full_disk(const DomainIdentity& identity,
+                                          const Deadline& deadline) = 0;
+    /// Delete the memory of it that an administrator or libvirt-guests saved (virsh managedsave):
+    /// the next start by hand would go on from there. Whether there was any.
+    virtual Result<bool> drop_managed_save(const DomainIdentity& identity,
+                                           const Deadline& deadline) = 0;
+};
+
+// The qemu guest agent: a program inside the guest that answers questions from outside.
+
+class GuestAgent {
+public:
+    GuestAgent() = default;
+    GuestAgent(const GuestAgent&) = delete;
+    GuestAgent& operator=(const GuestAgent&) = delete;
+    virtual ~GuestAgent() = default;
+
+    /// Success when the agent answers. Errors: conflict when the guest has none or it is not
+    /// connected, timeout when it does not answer.
+    virtual Status ping(const DomainIdentity& identity, const Deadline& deadline) = 0;
+    /// Run a program inside the guest; its exit code, 128 + signal when it was killed by one.
+    virtual Result<int> run(const DomainIdentity& identity, const std::vector<std::string>& argv,
+                            const Deadline& deadline) = 0;
 };
 
 } // namespace twinsite::hypervisor

@@ -1,11 +1,8 @@
 // The libvirt adapter. Works with libvirtd and the modular daemons, and any driver by its URI.
 #pragma once
 
-#include <twinsite/hypervisor/guest_agent.hpp>
 #include <twinsite/hypervisor/guest_process.hpp>
 #include <twinsite/hypervisor/hypervisor.hpp>
-#include <twinsite/hypervisor/maintenance.hpp>
-#include <twinsite/hypervisor/migration.hpp>
 
 #include <memory>
 #include <string>

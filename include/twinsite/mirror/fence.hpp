@@ -8,12 +8,15 @@
 #include <twinsite/base/result.hpp>
 #include <twinsite/mirror/contact.hpp>
 #include <twinsite/mirror/observation.hpp>
+#include <twinsite/process/command.hpp>
 #include <twinsite/quorum/history.hpp>
 
 #include <cstdint>
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
+#include <vector>
 
 namespace twinsite::mirror {
 
@@ -47,7 +50,7 @@ struct PeerInCluster {
     std::string banned_node{};
     /// The promotable clone, "" when the cluster has none of that name.
     std::string clone{};
-    /// What the operator's word on our node says (accepted_loss.hpp), "" when there is none.
+    /// What the operator's word on our node says (see below), "" when there is none.
     std::string accepted_loss{};
 
     friend bool operator==(const PeerInCluster&, const PeerInCluster&) = default;
@@ -111,5 +114,40 @@ bool waits_for_fencing(const Observation& seen);
 
 /// What it waits for and what to do, "" when I/O runs. FENCE_HANDLER: what that said last, or "".
 std::string standing_io(const Observation& seen, std::string_view fence_handler);
+
+// An operator's word that writes may be missing: a node attribute that go-live sets and DRBD's
+// fence handler reads.
+
+/// mirror-accept-loss-RESOURCE: when it was accepted, in seconds since 1970.
+std::string accept_loss_attribute(std::string_view resource);
+
+/// Seconds for which the word counts. It is meant for the takeover at hand: fencing, quorum and the
+/// promotion take minutes, and a later occasion deserves a look of its own.
+inline constexpr std::int64_t acceptance_lasts = 3600;
+/// By how many seconds the clocks of two nodes may differ.
+inline constexpr std::int64_t clocks_differ = 300;
+
+/// VALUE as it stands in the attribute. Anything but a time is no acceptance.
+bool loss_is_accepted(std::string_view value, std::int64_t now);
+
+/// Acceptances that are taken back unless they are kept.
+class AcceptedLosses {
+public:
+    explicit AcceptedLosses(process::CommandRunner& runner)
+        : runner_(runner) {}
+    AcceptedLosses(const AcceptedLosses&) = delete;
+    AcceptedLosses& operator=(const AcceptedLosses&) = delete;
+    /// What cannot be taken back counts no longer than acceptance_lasts.
+    ~AcceptedLosses();
+
+    /// On NODE, for RESOURCE. Errors: attrd_updater's.
+    Status accept(const std::string& resource, const std::string& node, std::int64_t now,
+                  const Deadline& deadline);
+    void keep() { accepted_.clear(); }
+
+private:
+    process::CommandRunner& runner_;
+    std::vector<std::pair<std::string, std::string>> accepted_; ///< resource, node
+};
 
 } // namespace twinsite::mirror

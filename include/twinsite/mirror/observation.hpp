@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -109,5 +110,11 @@ Disk disk_of(std::string_view name);      ///< unknown name: failed
 Disk peer_disk_of(std::string_view name); ///< unknown name: DUnknown
 Connection connection_of(std::string_view name);
 Replication replication_of(std::string_view name);
+
+// What a mirror has written here and not yet got across: bytes that wait in its TCP sockets.
+
+/// TEXT is /proc/net/tcp (or tcp6), PORT the mirror's, which both sides use. Empty when there is no
+/// connection with that port.
+std::optional<std::uint64_t> queued_bytes(std::string_view text, unsigned port);
 
 } // namespace twinsite::mirror

@@ -1,6 +1,7 @@
 // The node's interfaces, addresses, routes and rules: what is there, and how to change it.
 #pragma once
 
+#include <twinsite/base/handle.hpp>
 #include <twinsite/base/result.hpp>
 #include <twinsite/network/address.hpp>
 
@@ -11,6 +12,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 namespace twinsite::network {
@@ -140,5 +142,31 @@ Result<std::unique_ptr<Network>> open_network(const std::filesystem::path& state
 Status enter_network_namespace(const std::string& name);
 /// The same into that of another process.
 Status enter_network_namespace_of(pid_t process);
+
+// Addresses that leave the interfaces of this network namespace, as the kernel tells of them.
+
+class AddressEvents {
+public:
+    /// Errors: those of errno.
+    static Result<AddressEvents> open();
+
+    [[nodiscard]] int descriptor() const { return socket_.get(); }
+    /// Some of those that wait; it does not block. What the kernel had no room for is lost.
+    [[nodiscard]] std::vector<IpAddress> take_removed() const;
+
+private:
+    explicit AddressEvents(FileDescriptor socket)
+        : socket_(std::move(socket)) {}
+
+    FileDescriptor socket_;
+};
+
+// The TCP connections of one local address.
+
+/// Resets every connection whose local address is LOCAL: both ends learn it at once. Listening
+/// sockets stay. Returns how many were reset.
+/// Errors: permission without CAP_NET_ADMIN; not_installed when the kernel cannot do it
+/// (CONFIG_INET_DIAG_DESTROY).
+Result<unsigned> reset_connections(const IpAddress& local);
 
 } // namespace twinsite::network

@@ -2,7 +2,6 @@
 #pragma once
 
 #include <twinsite/base/deadline.hpp>
-#include <twinsite/base/error.hpp>
 #include <twinsite/base/result.hpp>
 
 #include <functional>

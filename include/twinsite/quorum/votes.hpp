@@ -3,7 +3,7 @@
 #pragma once
 
 #include <twinsite/base/result.hpp>
-#include <twinsite/site/quorum.hpp>
+#include <twinsite/site/state.hpp>
 
 namespace twinsite::quorum {
 

@@ -11,7 +11,7 @@
 
 namespace twinsite::site {
 
-/// All that any node needs to finish the move, or to give it up. It is the VM's mark (vm_mark.hpp).
+/// All that any node needs to finish the move, or to give it up. It is the VM's mark (marks.hpp).
 struct DiskMove {
     enum class Phase {
         copying,   ///< the old disk counts

@@ -3,7 +3,6 @@
 #pragma once
 
 #include <twinsite/base/result.hpp>
-#include <twinsite/site/quorum.hpp>
 #include <twinsite/site/state.hpp>
 #include <twinsite/site/topology.hpp>
 #include <twinsite/site/xml.hpp>

@@ -2,8 +2,10 @@
 #pragma once
 
 #include <twinsite/base/result.hpp>
+#include <twinsite/site/load.hpp>
 #include <twinsite/site/topology.hpp>
 
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -24,5 +26,43 @@ Result<HomeChange> move_lun(const Topology& topology, const std::string& lun,
                             const std::string& to);
 
 Topology with_homes(Topology topology, const HomeChange& change);
+
+// Moves that spread the load more evenly. Pure.
+//
+// Every move lowers one number, the imbalance, by a fixed amount at least. So the moves come to an
+// end, and none is undone while the load stays as it is.
+
+/// Adds the VMs that LOAD lacks, each of their CPUs as busy as the mean of all others; names them.
+std::vector<std::string> estimate_unseen(const Topology& topology, Load& load);
+
+/// A load is missing unless the topology states the size of all hosts.
+struct HostLoad {
+    std::string node;
+    std::optional<double> cpu;    ///< 1: all of its CPUs are busy
+    std::optional<double> memory; ///< 1: all that VMs may use is given to them
+};
+/// With everything at home.
+std::vector<HostLoad> host_loads(const Topology& topology, const Load& load);
+
+/// The sum of the squares of each host's loads, weighted by its size, and of each site's share of
+/// the writes; and 1 for each 100 MiB/s that VMs send to each other across the sites.
+double imbalance(const Topology& topology, const Load& load);
+/// Two hosts at 65% and 35% stay as they are; at 70% and 30% they do not.
+inline constexpr double least_gain = 0.05;
+
+struct Balance {
+    struct Move {
+        std::vector<std::string> luns; ///< none: one VM changes its host
+        std::vector<std::string> vms;
+        std::string to;       ///< a site for LUNs, else a host
+        double imbalance = 0; ///< afterwards
+    };
+    std::vector<Move> moves;
+    Topology after; ///< differs in homes, and in the hosts of VMs
+};
+
+/// At most MOST moves. A LUN goes with all its VMs and their groups. After none does `check` have a
+/// new finding, or the loss of a host or site a worse verdict. TOPOLOGY has no errors.
+Balance balance(const Topology& topology, const Load& load, std::size_t most);
 
 } // namespace twinsite::site

@@ -2,7 +2,6 @@
 #pragma once
 
 #include <twinsite/site/finding.hpp>
-#include <twinsite/site/quorum.hpp>
 #include <twinsite/site/state.hpp>
 #include <twinsite/site/topology.hpp>
 
@@ -104,5 +103,13 @@ std::string failure_to_html(std::string_view reason, std::string_view seen_at);
 
 /// For the node exporter's textfile collector.
 std::string to_prometheus(const SiteMap& map, const std::vector<Finding>& findings);
+
+// What brings home what is away: the failback policy, or an admin.
+
+/// A remedy for lun-away-from-home.
+std::string how_it_returns(const Topology& topology, const LunEntry& lun);
+
+/// A remedy for vm-away-from-home. MAP is where VM is from.
+std::string how_it_returns(const Topology& topology, const SiteMap& map, const VmEntry& vm);
 
 } // namespace twinsite::site

@@ -7,7 +7,7 @@
 //     named   objects by name: "luns": { "red": {...}, "blue": {...} }
 //     list    a list of objects, also of PowerOf, which has two kinds of them
 // That is how lib/config reads and writes the file and makes share/topology.schema.json, and how
-// lib/site/model/stated_names.cpp knows what an apply may take back.
+// lib/site/model/ours.cpp knows what an apply may take back.
 //
 // To add a field: docs/dev/recipes.md, "A key of the topology". The schema, the docs' page and the
 // manual are made from these rows.

@@ -4,7 +4,7 @@
 #include <twinsite/base/deadline.hpp>
 #include <twinsite/process/command.hpp>
 #include <twinsite/target/config_tree.hpp>
-#include <twinsite/target/engine.hpp>
+#include <twinsite/target/exported.hpp>
 
 #include <cstdint>
 #include <string>

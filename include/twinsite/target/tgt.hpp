@@ -3,7 +3,7 @@
 #pragma once
 
 #include <twinsite/base/deadline.hpp>
-#include <twinsite/target/engine.hpp>
+#include <twinsite/target/exported.hpp>
 #include <twinsite/target/lio.hpp>
 
 #include <cstdint>

@@ -1,8 +1,8 @@
 #include <twinsite/base/text.hpp>
-#include <twinsite/base/vm_attributes.hpp>
+#include <twinsite/base/vm_conventions.hpp>
+#include <twinsite/site/addition.hpp>
 #include <twinsite/site/disk_move.hpp>
-#include <twinsite/site/domain_like.hpp>
-#include <twinsite/site/vm_mark.hpp>
+#include <twinsite/site/marks.hpp>
 
 #include <fmt/format.h>
 

@@ -1,6 +1,6 @@
 #include "lib/site/change/ownership.hpp"
+#include "lib/site/model/ours.hpp"
 #include "lib/site/model/pacemaker_syntax.hpp"
-#include "lib/site/model/stated_names.hpp"
 
 #include <twinsite/site/change.hpp>
 #include <twinsite/site/ids.hpp>

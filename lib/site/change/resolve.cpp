@@ -1,7 +1,7 @@
 #include <twinsite/base/text.hpp>
 #include <twinsite/site/ids.hpp>
+#include <twinsite/site/marks.hpp>
 #include <twinsite/site/resolve.hpp>
-#include <twinsite/site/split_marker.hpp>
 
 #include <fmt/format.h>
 

@@ -1,6 +1,5 @@
 // The findings on VMs that do not fit: at home, or after a loss.
-#include "lib/site/model/reach.hpp"
-#include "lib/site/model/spread.hpp"
+#include "lib/site/model/placement.hpp"
 #include "lib/site/predict/normal_load.hpp"
 
 #include <twinsite/base/text.hpp>

@@ -1,11 +1,11 @@
 #include "lib/site/check/constraints.hpp"
 #include "lib/site/model/fence_devices.hpp"
-#include "lib/site/model/isolation_options.hpp"
 #include "lib/site/model/pacemaker_syntax.hpp"
+#include "lib/site/model/policy.hpp"
 #include "lib/site/model/scores.hpp"
 
 #include <twinsite/base/text.hpp>
-#include <twinsite/site/check_live.hpp>
+#include <twinsite/site/check.hpp>
 #include <twinsite/site/cib_values.hpp>
 #include <twinsite/site/ids.hpp>
 #include <twinsite/site/utilization.hpp>

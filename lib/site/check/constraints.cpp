@@ -1,6 +1,6 @@
 #include "lib/site/check/constraints.hpp"
 
-#include "lib/site/model/our_resources.hpp"
+#include "lib/site/model/ours.hpp"
 #include "lib/site/model/pacemaker_syntax.hpp"
 #include "lib/site/model/scores.hpp"
 

@@ -1,7 +1,7 @@
 #include "lib/site/model/domain_elements.hpp"
 
 #include <twinsite/base/text.hpp>
-#include <twinsite/site/check_domain.hpp>
+#include <twinsite/site/check.hpp>
 #include <twinsite/site/times.hpp>
 
 #include <fmt/format.h>

@@ -1,6 +1,6 @@
 // What is left to do in an upgrade to DRBD 9, and what must not change afterwards.
 #include <twinsite/base/text.hpp>
-#include <twinsite/site/check_live.hpp>
+#include <twinsite/site/check.hpp>
 #include <twinsite/site/ids.hpp>
 
 #include <fmt/format.h>

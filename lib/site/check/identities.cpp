@@ -1,5 +1,5 @@
 #include "lib/site/model/fence_devices.hpp"
-#include "lib/site/model/our_resources.hpp"
+#include "lib/site/model/ours.hpp"
 
 #include <twinsite/base/text.hpp>
 #include <twinsite/site/check.hpp>

@@ -1,10 +1,9 @@
 // What an isolation policy needs while the cluster runs: votes, watchdogs, and DRBD's bans.
 #include <twinsite/site/check.hpp>
-#include <twinsite/site/check_live.hpp>
 #include <twinsite/site/ids.hpp>
+#include <twinsite/site/marks.hpp>
 #include <twinsite/site/site_map.hpp>
 #include <twinsite/site/times.hpp>
-#include <twinsite/site/vm_mark.hpp>
 
 #include <fmt/format.h>
 

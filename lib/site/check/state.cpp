@@ -1,11 +1,10 @@
-#include "lib/site/model/isolation_options.hpp"
-#include "lib/site/status/returning.hpp"
+#include "lib/site/model/policy.hpp"
 
 #include <twinsite/base/text.hpp>
-#include <twinsite/site/check_live.hpp>
+#include <twinsite/site/check.hpp>
 #include <twinsite/site/ids.hpp>
+#include <twinsite/site/marks.hpp>
 #include <twinsite/site/site_map.hpp>
-#include <twinsite/site/split_marker.hpp>
 
 #include <fmt/chrono.h>
 #include <fmt/format.h>

@@ -1,7 +1,7 @@
 // Homes and hosts, from whatever draws a resource to a node or a site.
 #include "lib/site/importing/locations.hpp"
 #include "lib/site/importing/working.hpp"
-#include "lib/site/model/spread.hpp"
+#include "lib/site/model/placement.hpp"
 
 #include <twinsite/site/ids.hpp>
 

@@ -1,4 +1,3 @@
-#include "lib/site/importing/last_places.hpp"
 #include "lib/site/importing/working.hpp"
 #include "lib/site/model/pacemaker_syntax.hpp"
 

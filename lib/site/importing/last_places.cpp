@@ -1,4 +1,4 @@
-#include "lib/site/importing/last_places.hpp"
+#include "lib/site/importing/working.hpp"
 
 #include <twinsite/base/text.hpp>
 

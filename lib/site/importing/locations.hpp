@@ -1,7 +1,7 @@
 // Location constraints that others wrote.
 #pragma once
 
-#include "lib/site/importing/companions.hpp"
+#include "lib/site/importing/bonds.hpp"
 #include "lib/site/importing/working.hpp"
 
 #include <cstddef>

@@ -1,6 +1,6 @@
 // What operations said that those of twinsite's resources do not say.
-#include "lib/site/importing/pacemaker_time.hpp"
 #include "lib/site/importing/working.hpp"
+#include "lib/site/model/pacemaker_syntax.hpp"
 #include "lib/site/render/cib_parts.hpp"
 
 #include <twinsite/base/text.hpp>

@@ -1,9 +1,8 @@
 // What an apply will change in the cluster's own options, and what it leaves that counts for
 // twinsite's resources too.
-#include "lib/site/importing/pacemaker_time.hpp"
 #include "lib/site/importing/working.hpp"
+#include "lib/site/model/ours.hpp"
 #include "lib/site/model/pacemaker_syntax.hpp"
-#include "lib/site/model/stated_names.hpp"
 #include "lib/site/render/cib_parts.hpp"
 
 #include <twinsite/base/text.hpp>

@@ -2,13 +2,15 @@
 #pragma once
 
 #include "lib/site/importing/drbd_resource.hpp"
-#include "lib/site/model/failback_window.hpp"
 #include "lib/site/model/inventory.hpp"
 #include "lib/site/model/pacemaker_syntax.hpp"
+#include "lib/site/model/policy.hpp"
 
 #include <twinsite/site/import.hpp>
+#include <twinsite/site/xml.hpp>
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <set>
 #include <string>
@@ -124,5 +126,10 @@ void ban_from_victim(Working& work, const Item& device, const std::string& victi
 void import_times(const Working& work, const Item& item, Vm& vm);
 /// What the operations of ITEM say that those of twinsite's resource do not.
 void report_operations(Working& work, const Item& item);
+
+// Where resources were when a CIB was taken, by its record of operations.
+
+/// Primitive to node, of those that were started, or promoted, on one node only.
+std::map<std::string, std::string> last_places(const Xml& cib);
 
 } // namespace twinsite::site::importing

@@ -1,5 +1,5 @@
+#include "lib/site/model/inventory.hpp"
 #include "lib/site/model/pacemaker_syntax.hpp"
-#include "lib/site/model/references.hpp"
 
 #include <twinsite/site/cib_values.hpp>
 

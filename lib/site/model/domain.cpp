@@ -1,6 +1,5 @@
 #include "lib/site/model/domain_elements.hpp"
 
-#include <twinsite/base/data_size.hpp>
 #include <twinsite/base/text.hpp>
 #include <twinsite/site/domain.hpp>
 

@@ -317,4 +317,21 @@ const FindingKind* finding_kind(std::string_view code) {
     return found == kinds.end() ? nullptr : &*found;
 }
 
+std::string_view to_string(Severity severity) {
+    switch (severity) {
+    case Severity::error:
+        return "error";
+    case Severity::warning:
+        return "warning";
+    case Severity::notice:
+        return "notice";
+    }
+    return "error";
+}
+
+void sort_findings(std::vector<Finding>& findings) {
+    std::stable_sort(findings.begin(), findings.end(),
+                     [](const Finding& a, const Finding& b) { return a.severity > b.severity; });
+}
+
 } // namespace twinsite::site

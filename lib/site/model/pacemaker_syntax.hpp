@@ -65,4 +65,9 @@ std::optional<std::string_view> beginning_of_pattern(std::string_view pattern);
 /// The ids in a resource_set.
 std::vector<std::string> members_of(const Xml& resource_set);
 
+// Times as Pacemaker reads them.
+
+/// "30" and "30s", "2min", "1h", "500ms", "PT1M30S"; nothing for what is no time.
+std::optional<std::int64_t> milliseconds_in(std::string_view text);
+
 } // namespace twinsite::site

@@ -1,7 +1,7 @@
 #include "lib/site/predict/normal_load.hpp"
 
+#include "lib/site/model/placement.hpp"
 #include "lib/site/model/scores.hpp"
-#include "lib/site/model/spread.hpp"
 
 #include <fmt/format.h>
 

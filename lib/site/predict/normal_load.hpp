@@ -1,7 +1,7 @@
 // What runs where while nothing fails, and what each single loss would do to it.
 #pragma once
 
-#include "lib/site/model/reach.hpp"
+#include "lib/site/model/placement.hpp"
 
 #include <twinsite/site/capacity.hpp>
 #include <twinsite/site/topology.hpp>

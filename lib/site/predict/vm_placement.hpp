@@ -1,9 +1,7 @@
 // Where the VMs go once the LUNs have found their places: what_if()'s second half.
 #pragma once
 
-#include "lib/site/model/host_memory.hpp"
-#include "lib/site/model/reach.hpp"
-#include "lib/site/model/spread.hpp"
+#include "lib/site/model/placement.hpp"
 #include "lib/site/predict/partitions.hpp"
 
 #include <twinsite/site/topology.hpp>

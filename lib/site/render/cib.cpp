@@ -1,5 +1,4 @@
 #include "lib/site/model/pacemaker_syntax.hpp"
-#include "lib/site/render/cib_builder.hpp"
 #include "lib/site/render/cib_parts.hpp"
 
 #include <twinsite/site/ids.hpp>
@@ -56,7 +55,7 @@ void add_cluster_properties(const Topology& topology, Xml& crm_config) {
          {"stonith-timeout", keep_home ? "" : fmt::format("{}s", fencing_timeout_s(topology))},
          {"placement-strategy", utilization ? "balanced" : ""},
          // Pacemaker's own red bans all resources, also those that have nowhere else to go. Rules
-         // prefer the other hosts instead (cib_health.cpp).
+         // prefer the other hosts instead (cib_nodes.cpp).
          {"node-health-strategy", topology.policy.drain_unhealthy ? "custom" : ""},
          {"node-health-red", topology.policy.drain_unhealthy ? "0" : ""},
          // How late a failback window may be noticed.

@@ -1,4 +1,3 @@
-#include "lib/site/render/cib_builder.hpp"
 #include "lib/site/render/cib_parts.hpp"
 
 #include <twinsite/base/text.hpp>

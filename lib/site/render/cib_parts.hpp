@@ -2,14 +2,58 @@
 #pragma once
 
 #include "lib/site/model/scores.hpp"
-#include "lib/site/render/cib_builder.hpp"
 
 #include <twinsite/site/topology.hpp>
 #include <twinsite/site/xml.hpp>
 
+#include <string>
+#include <string_view>
+#include <utility>
 #include <vector>
 
 namespace twinsite::site::cib {
+
+// The pieces a CIB is made of, with the ids that pcs would give them.
+
+using Pairs = std::vector<std::pair<std::string, std::string>>;
+
+/// KIND is instance_attributes, meta_attributes, utilization or cluster_property_set. Values that
+/// are "" are left out, and the whole set when nothing is left.
+void add_pairs(Xml& parent, std::string_view kind, std::string_view id, const Pairs& pairs);
+
+struct Operation {
+    std::string name;
+    std::string interval = "0s";
+    std::string timeout = {};
+    std::string role = {}; ///< "" for none
+    /// Of an operation that is there only because the topology asks for it; else one that is made
+    /// of the resource's, and that an admin may change.
+    std::string id = {};
+    std::string check_level = {}; ///< OCF_CHECK_LEVEL
+    std::string on_fail = {};     ///< "" for Pacemaker's default
+};
+void add_operations(Xml& primitive, const std::vector<Operation>& operations);
+
+Xml primitive(std::string_view id, std::string_view klass, std::string_view provider,
+              std::string_view type);
+
+/// RESOURCE is an id; NODE is kept away, or preferred, by SCORE.
+Xml location(std::string_view id, std::string_view resource, std::string_view node,
+             std::string_view score);
+
+/// What draws a resource home.
+struct Preference {
+    std::string resource;
+    std::string role; ///< "" for any
+    std::string site;
+    int score = 0;
+};
+
+/// The constraint ID, whose only child is its rule.
+Xml site_preference(const std::string& id, const Preference& home);
+Xml at_home(const Preference& home);
+/// HOME, but only in the hours of WINDOW ("22:00-05:00").
+Xml home_in_window(const Preference& home, std::string_view window);
 
 /// Takes the elements of one section of the CIB, in their order.
 class Section {

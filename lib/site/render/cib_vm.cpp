@@ -1,5 +1,4 @@
-#include "lib/site/model/spread.hpp"
-#include "lib/site/render/cib_builder.hpp"
+#include "lib/site/model/placement.hpp"
 #include "lib/site/render/cib_parts.hpp"
 
 #include <twinsite/base/text.hpp>

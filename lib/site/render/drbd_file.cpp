@@ -1,4 +1,4 @@
-#include "lib/site/model/isolation_options.hpp"
+#include "lib/site/model/policy.hpp"
 
 #include <twinsite/base/text.hpp>
 #include <twinsite/site/render.hpp>

@@ -1,5 +1,4 @@
-#include "lib/site/status/site_map_page.hpp"
-#include "lib/site/status/site_map_votes.hpp"
+#include "lib/site/status/site_map_parts.hpp"
 
 #include <twinsite/base/markup.hpp>
 

@@ -1,4 +1,4 @@
-#include "lib/site/status/site_map_votes.hpp"
+#include "lib/site/status/site_map_parts.hpp"
 
 #include <twinsite/base/table.hpp>
 #include <twinsite/site/site_map.hpp>

@@ -1,11 +1,16 @@
+#include <twinsite/base/markup.hpp>
+#include <twinsite/base/table.hpp>
 #include <twinsite/base/text.hpp>
 #include <twinsite/site/domain.hpp>
 #include <twinsite/site/ids.hpp>
 #include <twinsite/site/vm_list.hpp>
 
+#include <fmt/chrono.h>
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <ctime>
+#include <numeric>
 
 namespace twinsite::site {
 
@@ -34,10 +39,7 @@ std::vector<ListedDisk> disks_of(const Topology& topology, const Vm& vm, const X
     for (const Lun& lun : topology.luns) {
         for (const Volume& volume : lun.volumes) {
             if (vm.uses(lun, volume)) {
-                disks.push_back({lun.has_named_volumes()
-                                     ? fmt::format("{}/{}", lun.name, volume.name)
-                                     : lun.name,
-                                 volume.size_mib,
+                disks.push_back({volume_name(lun, volume), volume.size_mib,
                                  domain == nullptr ? std::vector<std::string>{}
                                                    : whole_disks_on(lun, volume, *domain)});
             }
@@ -95,6 +97,55 @@ std::optional<std::int64_t> running_since(const Xml& cib, const VmEntry& vm) {
     return since;
 }
 
+/// "" for a number that is not known.
+std::string number(std::int64_t known) {
+    return known == 0 ? std::string() : std::to_string(known);
+}
+
+std::string time(const std::optional<std::int64_t>& since) {
+    return since
+               ? fmt::format("{:%Y-%m-%d %H:%M}", fmt::localtime(static_cast<std::time_t>(*since)))
+               : std::string();
+}
+
+/// "red 64 MiB (vda), blue/data"
+std::string disks(const ListedVm& vm) {
+    std::vector<std::string> all;
+    for (const ListedDisk& disk : vm.disks) {
+        all.push_back(fmt::format(
+            "{}{}{}", disk.volume, disk.size_mib == 0 ? "" : fmt::format(" {} MiB", disk.size_mib),
+            disk.devices.empty() ? "" : fmt::format(" ({})", join(disk.devices, ", "))));
+    }
+    return join(all, ", ");
+}
+
+std::string networks(const ListedVm& vm, bool with_macs) {
+    std::vector<std::string> all;
+    for (const ListedNetwork& each : vm.networks.value_or(std::vector<ListedNetwork>{})) {
+        all.push_back(with_macs && !each.mac.empty() ? fmt::format("{} {}", each.name, each.mac)
+                                                     : each.name);
+    }
+    return join(all, ", ");
+}
+
+using Words = std::vector<std::string>;
+
+/// The columns of the load are there only when some VM has one.
+Words with_load(const std::vector<ListedVm>& vms, Words columns, const Words& of_load) {
+    if (std::ranges::any_of(vms, [](const ListedVm& vm) { return vm.load.has_value(); })) {
+        columns.insert(columns.end(), of_load.begin(), of_load.end());
+    }
+    return columns;
+}
+
+Words rates(const ListedVm& vm) {
+    const auto mean = [](const Series& series) {
+        return series.seconds > 0 ? fmt::format("{:.2f}", series.mean()) : "";
+    };
+    const VmLoad load = vm.load.value_or(VmLoad());
+    return {mean(load.cpus), mean(load.disk_mib), mean(load.network_mib)};
+}
+
 } // namespace
 
 std::vector<ListedVm> list_vms(const Topology& topology, const SiteMap& map, const Xml& cib,
@@ -121,6 +172,63 @@ std::vector<ListedVm> list_vms(const Topology& topology, const SiteMap& map, con
         all.push_back(std::move(listed));
     }
     return all;
+}
+
+// The list of VMs as columns, and for a spreadsheet.
+
+std::string to_text(const std::vector<ListedVm>& vms, bool colour) {
+    std::vector<Row> rows{{{"VM"},
+                           {"home"},
+                           {"runs on"},
+                           {"state"},
+                           {"memory"},
+                           {"CPUs"},
+                           {"there since"},
+                           {"networks"},
+                           {"disks"}}};
+    const auto add_load = [&](const Words& columns) {
+        for (const std::string& column : with_load(vms, {}, columns)) {
+            rows.back().insert(rows.back().end() - 1, {column});
+        }
+    };
+    add_load({"CPUs used", "disk MiB/s", "net MiB/s"});
+    for (const ListedVm& vm : vms) {
+        const bool away = !vm.site.empty() && vm.site != vm.home;
+        rows.push_back({{vm.name},
+                        {vm.home},
+                        {vm.node, away ? Tone::warning : Tone::plain},
+                        {vm.state, vm.state == "running" ? Tone::good : Tone::bad},
+                        {vm.memory_mib == 0 ? "" : fmt::format("{} MiB", vm.memory_mib)},
+                        {number(vm.cpus)},
+                        {time(vm.since)},
+                        {vm.networks ? networks(vm, false) : "?"},
+                        {disks(vm)}});
+        add_load(rates(vm));
+    }
+    std::string text;
+    for (const std::string& line : table_lines(rows, colour)) {
+        text += line + "\n";
+    }
+    return text;
+}
+
+std::string to_csv(const std::vector<ListedVm>& vms) {
+    std::string text =
+        csv_line(with_load(vms,
+                           {"vm", "home", "site", "node", "state", "memory_mib", "cpus",
+                            "on_node_since", "networks", "disks", "disks_mib"},
+                           {"cpus_used", "disk_mib_s", "network_mib_s"}));
+    for (const ListedVm& vm : vms) {
+        const std::int64_t size = std::accumulate(
+            vm.disks.begin(), vm.disks.end(), std::int64_t{0},
+            [](std::int64_t sum, const ListedDisk& disk) { return sum + disk.size_mib; });
+        text += csv_line(with_load(vms,
+                                   {vm.name, vm.home, vm.site, vm.node, vm.state,
+                                    number(vm.memory_mib), number(vm.cpus), time(vm.since),
+                                    networks(vm, true), disks(vm), number(size)},
+                                   rates(vm)));
+    }
+    return text;
 }
 
 } // namespace twinsite::site

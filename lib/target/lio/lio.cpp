@@ -1,13 +1,12 @@
 #include "lib/target/lio/inventory.hpp"
-#include "lib/target/lio/layout.hpp"
 #include "lib/target/lio/observation.hpp"
 #include "lib/target/lio/plan.hpp"
 
 #include <twinsite/base/file.hpp>
 #include <twinsite/base/text.hpp>
 #include <twinsite/log/log.hpp>
-#include <twinsite/target/identity.hpp>
 #include <twinsite/target/lio.hpp>
+#include <twinsite/target/specification.hpp>
 
 #include <fmt/format.h>
 

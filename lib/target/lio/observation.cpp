@@ -1,6 +1,6 @@
 #include "lib/target/lio/observation.hpp"
 
-#include "lib/target/lio/layout.hpp"
+#include "lib/target/lio/inventory.hpp"
 
 #include <twinsite/base/text.hpp>
 

@@ -6,7 +6,7 @@
 #include "lib/target/lio/inventory.hpp"
 
 #include <twinsite/base/deadline.hpp>
-#include <twinsite/target/engine.hpp>
+#include <twinsite/target/exported.hpp>
 #include <twinsite/target/lio.hpp>
 
 #include <cstdint>

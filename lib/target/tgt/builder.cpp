@@ -2,7 +2,7 @@
 
 #include <twinsite/base/text.hpp>
 #include <twinsite/log/log.hpp>
-#include <twinsite/target/identity.hpp>
+#include <twinsite/target/specification.hpp>
 
 #include <fmt/format.h>
 

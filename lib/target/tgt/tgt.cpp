@@ -3,7 +3,7 @@
 #include "lib/target/tgt/listing.hpp"
 
 #include <twinsite/log/log.hpp>
-#include <twinsite/target/identity.hpp>
+#include <twinsite/target/specification.hpp>
 #include <twinsite/target/tgt.hpp>
 
 #include <fmt/format.h>

@@ -1,5 +1,5 @@
 // Every scenario, played by Pacemaker's own scheduler: it must do what the scenario expects.
-#include "lib/site/model/spread.hpp"
+#include "lib/site/model/placement.hpp"
 #include "tests/support/scenarios.hpp"
 #include "tests/support/scratch_directory.hpp"
 #include "tests/support/topologies.hpp"

@@ -2,7 +2,7 @@
 #include "tests/support/ocf_agent_run.hpp"
 #include "tests/support/rooted_test.hpp"
 
-#include <twinsite/target/identity.hpp>
+#include <twinsite/target/specification.hpp>
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -1,5 +1,5 @@
 // crm_mon's XML: 2.1.5's of a cluster of two, its peer online, lost, and gone; 3.0.0's of four.
-#include "agents/mirror/handler/cluster_status.hpp"
+#include "agents/mirror/handler/handler.hpp"
 
 #include <twinsite/base/file.hpp>
 

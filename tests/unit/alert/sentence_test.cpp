@@ -1,5 +1,4 @@
 // What an admin reads of each event, and which events wake nobody.
-#include "agents/alert/event.hpp"
 #include "agents/alert/sentence.hpp"
 #include "tests/support/topologies.hpp"
 

@@ -1,4 +1,4 @@
-#include <twinsite/base/data_size.hpp>
+#include <twinsite/base/text.hpp>
 
 #include <gtest/gtest.h>
 

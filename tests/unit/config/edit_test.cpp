@@ -1,6 +1,5 @@
 #include "tests/support/topologies.hpp"
 
-#include <twinsite/config/edit.hpp>
 #include <twinsite/config/topology_file.hpp>
 
 #include <gtest/gtest.h>

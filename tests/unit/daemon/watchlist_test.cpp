@@ -1,6 +1,6 @@
 // When Pacemaker hears of a failure from the daemon, and when a monitor is spared its look.
 #include "tests/support/fake_host.hpp"
-#include "twinsited/report.hpp"
+#include "twinsited/watch.hpp"
 #include "twinsited/watchlist.hpp"
 
 #include <gmock/gmock.h>

@@ -1,6 +1,5 @@
 // The adapter on libvirt's own test driver, which lives in this process.
-#include "lib/hypervisor/libvirt_migration.hpp"
-#include "lib/hypervisor/libvirt_state.hpp"
+#include "lib/hypervisor/libvirt_implementation.hpp"
 #include "tests/support/scratch_directory.hpp"
 
 #include <twinsite/base/handle.hpp>

@@ -1,5 +1,4 @@
-#include "lib/hypervisor/launch_xml.hpp"
-#include "lib/hypervisor/trial_domain.hpp"
+#include "lib/hypervisor/resource_mark.hpp"
 
 #include <gtest/gtest.h>
 

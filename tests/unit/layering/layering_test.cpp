@@ -57,16 +57,13 @@ const std::map<std::string_view, Names> site_folders{
 /// The public headers of each of these folders: include/twinsite/site has them side by side.
 const std::map<std::string_view, Names> site_headers{
     {"model",
-     {"cib_values", "corosync_text", "domain", "finding", "ids", "load", "quorum", "split_marker",
-      "state", "times", "topology", "topology_field", "topology_fields", "utilization", "vm_mark",
-      "xml"}},
+     {"cib_values", "corosync_text", "domain", "finding", "ids", "load", "marks", "state", "times",
+      "topology", "topology_field", "topology_fields", "utilization", "xml"}},
     {"render", {"render"}},
     {"predict", {"capacity", "what_if"}},
     {"status", {"site_map", "vm_list"}},
-    {"check", {"check", "check_domain", "check_live"}},
-    {"change",
-     {"addition", "balance", "change", "disk_move", "domain_like", "drain", "go_live", "move",
-      "resolve"}},
+    {"check", {"check"}},
+    {"change", {"addition", "change", "disk_move", "drain", "go_live", "move", "resolve"}},
     {"importing", {"import"}},
 };
 

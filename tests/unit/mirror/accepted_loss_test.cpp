@@ -1,4 +1,4 @@
-#include <twinsite/mirror/accepted_loss.hpp>
+#include <twinsite/mirror/fence.hpp>
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

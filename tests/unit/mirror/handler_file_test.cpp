@@ -1,4 +1,4 @@
-#include "agents/mirror/handler_file.hpp"
+#include "agents/mirror/files.hpp"
 #include "tests/support/fake_clock.hpp"
 #include "tests/support/scratch_directory.hpp"
 #include "tests/unit/mirror/fake_mirror.hpp"

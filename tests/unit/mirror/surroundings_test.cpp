@@ -3,7 +3,7 @@
 #include "agents/mirror/verify_plan.hpp"
 #include "tests/unit/mirror/fake_mirror.hpp"
 
-#include <twinsite/mirror/send_queue.hpp>
+#include <twinsite/mirror/observation.hpp>
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

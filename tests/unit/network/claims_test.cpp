@@ -1,4 +1,4 @@
-#include "lib/network/claims.hpp"
+#include "lib/network/packets.hpp"
 
 #include <gtest/gtest.h>
 

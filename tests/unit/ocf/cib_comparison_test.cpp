@@ -1,4 +1,4 @@
-#include "ocf/cib_comparison.hpp"
+#include "ocf/stale_state.hpp"
 #include "tests/support/fake_clock.hpp"
 #include "tests/support/scratch_directory.hpp"
 

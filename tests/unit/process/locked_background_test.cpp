@@ -3,7 +3,7 @@
 
 #include <twinsite/base/file.hpp>
 #include <twinsite/base/text.hpp>
-#include <twinsite/process/locked_background.hpp>
+#include <twinsite/process/background.hpp>
 
 #include <gtest/gtest.h>
 #include <unistd.h>

@@ -1,4 +1,4 @@
-#include <twinsite/process/privileges.hpp>
+#include <twinsite/process/service.hpp>
 
 #include <gtest/gtest.h>
 #include <linux/capability.h>

@@ -3,9 +3,7 @@
 #include <twinsite/base/text.hpp>
 #include <twinsite/site/addition.hpp>
 #include <twinsite/site/check.hpp>
-#include <twinsite/site/check_domain.hpp>
 #include <twinsite/site/domain.hpp>
-#include <twinsite/site/domain_like.hpp>
 #include <twinsite/site/render.hpp>
 
 #include <gmock/gmock.h>

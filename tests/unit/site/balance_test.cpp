@@ -1,9 +1,9 @@
 #include "tests/support/topologies.hpp"
 
 #include <twinsite/config/topology_file.hpp>
-#include <twinsite/site/balance.hpp>
 #include <twinsite/site/capacity.hpp>
 #include <twinsite/site/check.hpp>
+#include <twinsite/site/move.hpp>
 #include <twinsite/site/what_if.hpp>
 
 #include <fmt/format.h>

@@ -1,7 +1,7 @@
 // Findings about a domain XML.
 #include "tests/support/topologies.hpp"
 
-#include <twinsite/site/check_domain.hpp>
+#include <twinsite/site/check.hpp>
 #include <twinsite/site/times.hpp>
 
 #include <gmock/gmock.h>

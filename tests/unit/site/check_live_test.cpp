@@ -3,7 +3,6 @@
 #include "tests/support/topologies.hpp"
 
 #include <twinsite/site/check.hpp>
-#include <twinsite/site/check_live.hpp>
 #include <twinsite/site/render.hpp>
 #include <twinsite/site/times.hpp>
 

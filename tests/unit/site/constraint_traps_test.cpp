@@ -1,7 +1,7 @@
 // Constraints that others wrote, in every form that pcs and crmsh write them: which are traps.
 #include "tests/support/topologies.hpp"
 
-#include <twinsite/site/check_live.hpp>
+#include <twinsite/site/check.hpp>
 #include <twinsite/site/render.hpp>
 
 #include <gtest/gtest.h>

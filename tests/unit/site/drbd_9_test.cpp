@@ -4,7 +4,6 @@
 #include <twinsite/config/topology_file.hpp>
 #include <twinsite/site/addition.hpp>
 #include <twinsite/site/check.hpp>
-#include <twinsite/site/check_live.hpp>
 #include <twinsite/site/drain.hpp>
 #include <twinsite/site/go_live.hpp>
 #include <twinsite/site/render.hpp>

@@ -1,4 +1,4 @@
-#include "lib/site/model/failback_window.hpp"
+#include "lib/site/model/policy.hpp"
 
 #include <twinsite/base/text.hpp>
 

@@ -5,7 +5,6 @@
 #include <twinsite/site/addition.hpp>
 #include <twinsite/site/change.hpp>
 #include <twinsite/site/check.hpp>
-#include <twinsite/site/check_live.hpp>
 #include <twinsite/site/drain.hpp>
 #include <twinsite/site/go_live.hpp>
 #include <twinsite/site/render.hpp>

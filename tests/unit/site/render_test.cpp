@@ -1,4 +1,4 @@
-#include "lib/site/model/spread.hpp"
+#include "lib/site/model/placement.hpp"
 #include "tests/support/topologies.hpp"
 
 #include <twinsite/site/render.hpp>

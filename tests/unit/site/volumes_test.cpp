@@ -3,7 +3,6 @@
 
 #include <twinsite/config/topology_file.hpp>
 #include <twinsite/site/check.hpp>
-#include <twinsite/site/check_domain.hpp>
 #include <twinsite/site/import.hpp>
 #include <twinsite/site/render.hpp>
 

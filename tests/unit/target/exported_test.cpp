@@ -1,5 +1,5 @@
 #include <twinsite/target/exported.hpp>
-#include <twinsite/target/identity.hpp>
+#include <twinsite/target/specification.hpp>
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -1,4 +1,4 @@
-#include <twinsite/target/identity.hpp>
+#include <twinsite/target/specification.hpp>
 
 #include <gtest/gtest.h>
 

@@ -4,8 +4,8 @@
 #include "tests/support/fake_clock.hpp"
 #include "tests/support/fake_lio_tree.hpp"
 
-#include <twinsite/target/identity.hpp>
 #include <twinsite/target/lio.hpp>
+#include <twinsite/target/specification.hpp>
 
 #include <gtest/gtest.h>
 

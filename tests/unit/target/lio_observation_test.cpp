@@ -1,4 +1,4 @@
-#include "lib/target/lio/layout.hpp"
+#include "lib/target/lio/inventory.hpp"
 #include "lib/target/lio/observation.hpp"
 
 #include <twinsite/base/text.hpp>

@@ -5,7 +5,7 @@
 
 #include <twinsite/base/file.hpp>
 #include <twinsite/base/text.hpp>
-#include <twinsite/target/identity.hpp>
+#include <twinsite/target/specification.hpp>
 #include <twinsite/target/tgt.hpp>
 
 #include <fmt/format.h>

@@ -1,4 +1,4 @@
-#include "agents/vip/watchman.hpp"
+#include "agents/vip/decide.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,0 +1,46 @@
+// Work that goes on after this process has ended.
+#pragma once
+
+#include <twinsite/base/deadline.hpp>
+#include <twinsite/base/handle.hpp>
+#include <twinsite/base/result.hpp>
+
+#include <sys/types.h>
+
+#include <filesystem>
+#include <functional>
+#include <optional>
+
+namespace twinsite::process {
+
+// A background process that is found, and ended, through a lock on a file: who wants to know
+// whether it is alive needs no process list and cannot hit a stranger.
+
+/// It holds the lock on FILE for as long as it lives, and the file has its process id.
+class LockedBackground {
+public:
+    /// CLOCK outlives this object.
+    LockedBackground(std::filesystem::path file, Clock& clock);
+
+    [[nodiscard]] bool alive() const;
+    /// Its process id while it is alive.
+    [[nodiscard]] std::optional<pid_t> id() const;
+    /// Runs WORK as run_in_background() does. Error conflict when there is one already.
+    Status begin(const std::function<void()>& work) const;
+    /// Waits TIMEOUT for it to end by itself, then kills it, and removes the file. Success when
+    /// there is none. Error timeout when it does not go.
+    Status end(const Deadline& deadline, Milliseconds timeout) const;
+
+private:
+    std::filesystem::path file_;
+    Clock& clock_;
+};
+
+// Work that goes on after this process has ended.
+
+/// Runs WORK in a process of its own: a new session, standard streams on /dev/null, root directory,
+/// signals at their defaults, and of the open files only KEPT. It starts no program. Not for a
+/// process with threads.
+Status run_in_background(const FileDescriptor& kept, const std::function<void()>& work);
+
+} // namespace twinsite::process

@@ -1,0 +1,284 @@
+#include "lib/site/model/placement.hpp"
+
+#include "lib/site/model/scores.hpp"
+
+#include <algorithm>
+#include <map>
+#include <numeric>
+#include <set>
+
+namespace twinsite::site {
+
+namespace {
+
+struct Host {
+    const Node* node;
+    std::int64_t left_mib;
+    std::size_t vms = 0;
+};
+
+struct Spread {
+    std::vector<std::string> chosen;       ///< by VM, in the order of the topology
+    std::set<std::string_view> overfilled; ///< sites
+};
+
+/// Of the HOSTS that reach VM's disks: the most memory left, then the fewest VMs. Null without one.
+Host* best_host(const std::vector<Host*>& hosts, const Reach& reach, const Vm& vm) {
+    Host* best = nullptr;
+    for (Host* host : hosts) {
+        const bool better = best == nullptr || host->left_mib > best->left_mib ||
+                            (host->left_mib == best->left_mib && host->vms < best->vms);
+        if (better && reach.reaches(host->node->name, vm)) {
+            best = host;
+        }
+    }
+    return best;
+}
+
+/// Each VM of ORDER to the host of its home with the most memory left.
+Spread spread_in(const Topology& topology, const std::vector<std::size_t>& order) {
+    std::vector<Host> hosts;
+    for (const Node& node : topology.nodes) {
+        if (node.compute) {
+            hosts.push_back({&node, node.usable_mib()});
+        }
+    }
+    const auto place = [](Host& host, const Vm& vm) {
+        host.left_mib -= vm.memory_mib;
+        ++host.vms;
+    };
+    for (const Vm& vm : topology.vms) { // what is fixed counts first
+        if (vm.host.empty()) {
+            continue;
+        }
+        for (Host& host : hosts) {
+            if (host.node->name == vm.host) {
+                place(host, vm);
+            }
+        }
+    }
+    std::map<std::string_view, std::vector<Host*>> hosts_of_site;
+    for (Host& host : hosts) {
+        hosts_of_site[host.node->site].push_back(&host);
+    }
+    const Reach reach(topology);
+    Spread spread;
+    spread.chosen.resize(topology.vms.size());
+    for (const std::size_t at : order) {
+        const Vm& vm = topology.vms[at];
+        if (!vm.host.empty()) {
+            spread.chosen[at] = vm.host;
+            continue;
+        }
+        if (Host* best = best_host(hosts_of_site[vm.home], reach, vm)) {
+            place(*best, vm);
+            spread.chosen[at] = best->node->name;
+        }
+    }
+    for (const Host& host : hosts) {
+        if (host.left_mib < 0 && host.node->memory_mib > 0) {
+            spread.overfilled.insert(host.node->site);
+        }
+    }
+    return spread;
+}
+
+/// Puts VMs whose hosts are gone on the hosts that are left, beside those that run there.
+class Evacuation {
+public:
+    Evacuation(const Topology& topology, const Reach& reach, const std::vector<std::string>& hosts,
+               const HostMemory::Allowed& gone)
+        : reach_(reach)
+        , left_([gone](const Node& node) { return !gone(node); })
+        , memory_(topology, left_) {
+        for (std::size_t i = 0; i < topology.vms.size(); ++i) {
+            memory_.take(hosts[i], topology.vms[i]);
+        }
+    }
+
+    /// "" where Pacemaker has no choice: it takes the only host, or none.
+    std::string place(const Topology& topology, const Vm& vm, std::string_view site) {
+        const auto possible = [&](const Node& node) {
+            return left_(node) && reach_.reaches(node.name, vm);
+        };
+        const auto choices =
+            std::count_if(topology.nodes.begin(), topology.nodes.end(), [&](const Node& node) {
+                return node.compute && node.site == site && possible(node);
+            });
+        const std::string host = memory_.roomiest(site, vm, possible);
+        memory_.take(host, vm);
+        return choices > 1 ? host : std::string{};
+    }
+
+private:
+    const Reach& reach_;
+    HostMemory::Allowed left_;
+    HostMemory memory_;
+};
+
+} // namespace
+
+Reach::Reach(const Topology& topology) {
+    for (const Lun& lun : topology.luns) {
+        if (lun.converged()) {
+            converged_.emplace(lun.name, &lun);
+        }
+    }
+}
+
+bool Reach::is_local(const Vm& vm) const {
+    return std::any_of(vm.luns.begin(), vm.luns.end(),
+                       [this](const std::string& lun) { return is_converged(lun); });
+}
+
+bool Reach::reaches(std::string_view node, const Vm& vm) const {
+    if (converged_.empty()) { // asked for every pair of VM and host
+        return true;
+    }
+    return std::all_of(vm.luns.begin(), vm.luns.end(), [&](const std::string& lun) {
+        const auto found = converged_.find(lun);
+        return found == converged_.end() || found->second->has_replica_on(node);
+    });
+}
+
+HostMemory::HostMemory(const Topology& topology, const Allowed& holds) {
+    for (const Node& node : topology.nodes) {
+        if (node.compute && holds(node)) {
+            index_.emplace(node.name, hosts_.size());
+            hosts_.push_back({&node, node.usable_mib(), 0});
+        }
+    }
+}
+
+bool HostMemory::fits(std::string_view host, const Vm& vm) const {
+    const auto found = index_.find(host);
+    return found != index_.end() && fits(hosts_[found->second], vm);
+}
+
+void HostMemory::take(std::string_view host, const Vm& vm) {
+    if (const auto found = index_.find(host); found != index_.end()) {
+        hosts_[found->second].left_mib -= vm.memory_mib;
+        ++hosts_[found->second].vms;
+    }
+}
+
+std::string HostMemory::roomiest(std::string_view site, const Vm& vm,
+                                 const Allowed& allowed) const {
+    const Entry* best = nullptr;
+    for (const Entry& entry : hosts_) {
+        const bool better = best == nullptr || entry.left_mib > best->left_mib ||
+                            (entry.left_mib == best->left_mib && entry.vms < best->vms);
+        if (better && entry.node->site == site && fits(entry, vm) && allowed(*entry.node)) {
+            best = &entry;
+        }
+    }
+    return best == nullptr ? std::string{} : best->node->name;
+}
+
+bool HostMemory::has_host(std::string_view site, const Allowed& allowed) const {
+    return std::any_of(hosts_.begin(), hosts_.end(), [&](const Entry& entry) {
+        return entry.node->site == site && allowed(*entry.node);
+    });
+}
+
+std::vector<std::vector<std::size_t>> by_priority(const Topology& topology) {
+    std::map<std::int64_t, std::vector<std::size_t>, std::greater<>> sorted;
+    for (std::size_t i = 0; i < topology.vms.size(); ++i) {
+        sorted[topology.vms[i].priority].push_back(i);
+    }
+    std::vector<std::vector<std::size_t>> groups;
+    groups.reserve(sorted.size());
+    for (auto& [priority, vms] : sorted) {
+        groups.push_back(std::move(vms));
+    }
+    return groups;
+}
+
+std::vector<std::string> preferred_hosts(const Topology& topology) {
+    std::vector<std::size_t> order(topology.vms.size());
+    std::iota(order.begin(), order.end(), std::size_t{0});
+    Spread spread = spread_in(topology, order);
+    if (spread.overfilled.empty()) {
+        return std::move(spread.chosen);
+    }
+    std::stable_sort(order.begin(), order.end(), [&](std::size_t a, std::size_t b) {
+        return topology.vms[a].memory_mib > topology.vms[b].memory_mib;
+    });
+    Spread largest_first = spread_in(topology, order);
+    for (const std::size_t at : order) {
+        const std::string& site = topology.vms[at].home;
+        if (spread.overfilled.contains(site) && !largest_first.overfilled.contains(site)) {
+            spread.chosen[at] = std::move(largest_first.chosen[at]);
+        }
+    }
+    return std::move(spread.chosen);
+}
+
+namespace {
+
+/// A host for a VM whose preferred one is full.
+std::string other_host(const Topology& topology, const Reach& reach, const HostMemory& memory,
+                       const Vm& vm) {
+    const auto reaches = [&](const Node& node) { return reach.reaches(node.name, vm); };
+    const bool may_leave = !keeps_to_lun(topology.policy) || reach.is_local(vm);
+    std::string host = memory.roomiest(vm.home, vm, reaches);
+    for (const std::string& site : topology.sites) {
+        if (host.empty() && site != vm.home && may_leave) {
+            host = memory.roomiest(site, vm, reaches);
+        }
+    }
+    return host;
+}
+
+} // namespace
+
+std::vector<std::string> normal_hosts(const Topology& topology) {
+    std::vector<std::string> hosts = preferred_hosts(topology);
+    const Reach reach(topology);
+    HostMemory memory(topology, [](const Node&) { return true; });
+    for (const auto& group : by_priority(topology)) {
+        std::vector<std::size_t> displaced;
+        for (const std::size_t at : group) {
+            const Vm& vm = topology.vms[at];
+            if (memory.fits(hosts[at], vm) && reach.reaches(hosts[at], vm)) {
+                memory.take(hosts[at], vm);
+            } else {
+                displaced.push_back(at);
+            }
+        }
+        for (const std::size_t at : displaced) {
+            hosts[at] = other_host(topology, reach, memory, topology.vms[at]);
+            memory.take(hosts[at], topology.vms[at]);
+        }
+    }
+    return hosts;
+}
+
+std::vector<Refuge> refuges(const Topology& topology) {
+    const std::vector<std::string> hosts = preferred_hosts(topology);
+    const Reach reach(topology);
+    std::vector<Refuge> all(topology.vms.size());
+    for (const Node& lost : topology.nodes) {
+        Evacuation evacuation(topology, reach, hosts,
+                              [&](const Node& node) { return node.name == lost.name; });
+        for (std::size_t i = 0; i < all.size(); ++i) {
+            if (hosts[i] == lost.name) {
+                all[i].at_home = evacuation.place(topology, topology.vms[i], lost.site);
+            }
+        }
+    }
+    for (const std::string& lost : topology.sites) {
+        Evacuation evacuation(topology, reach, hosts,
+                              [&](const Node& node) { return node.site == lost; });
+        for (std::size_t i = 0; i < all.size(); ++i) {
+            for (const std::string& site : topology.sites) {
+                if (topology.vms[i].home == lost && site != lost) {
+                    all[i].away = evacuation.place(topology, topology.vms[i], site);
+                }
+            }
+        }
+    }
+    return all;
+}
+
+} // namespace twinsite::site

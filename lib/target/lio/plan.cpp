@@ -1,0 +1,342 @@
+#include "lib/target/lio/plan.hpp"
+
+#include "lib/target/lio/inventory.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <set>
+
+namespace twinsite::target::lio {
+
+namespace {
+
+class Build {
+public:
+    Build(const Specification& wanted, const Backings& backings)
+        : wanted_(wanted)
+        , backings_(backings)
+        , group_(group_path(wanted.iqn)) {}
+
+    std::vector<Step> take() {
+        for (const Lun& lun : wanted_.luns) {
+            backstore(lun);
+        }
+        target();
+        for (const Lun& lun : wanted_.luns) {
+            exported_lun(lun);
+        }
+        for (const Initiator& initiator : wanted_.initiators) {
+            acl(initiator);
+        }
+        write(group_ + "/enable", "1", "enabling the target");
+        for (const Portal& portal : wanted_.portals) {
+            const std::string path = fmt::format("{}/np/{}", group_, portal.text());
+            folder(path, fmt::format("portal {}", portal.text()));
+            steps_.back().contended = true;
+            if (wanted_.iser) {
+                write(path + "/iser", "1", fmt::format("iSER on portal {}", portal.text()));
+            }
+        }
+        return std::move(steps_);
+    }
+
+    std::vector<Step> take_luns() {
+        for (const Lun& lun : wanted_.luns) {
+            backstore(lun);
+            exported_lun(lun);
+        }
+        for (const Initiator& initiator : wanted_.initiators) {
+            if (admitted_.insert(acl_name(initiator.name)).second) {
+                mapped_luns(initiator);
+            }
+        }
+        return std::move(steps_);
+    }
+
+private:
+    void folder(const std::string& path, std::string purpose) {
+        steps_.push_back({Step::Verb::make_directory, path, {}, std::move(purpose)});
+    }
+    void shared_folder(const std::string& path, std::string purpose) {
+        folder(path, std::move(purpose));
+        steps_.back().optional = true;
+    }
+    void link(const std::string& path, const std::string& target, std::string purpose) {
+        steps_.push_back({Step::Verb::link, path, target, std::move(purpose)});
+    }
+    void write(const std::string& path, std::string value, std::string purpose) {
+        steps_.push_back({Step::Verb::write, path, std::move(value), std::move(purpose)});
+    }
+    void write_if_known(const std::string& path, std::string value, std::string purpose) {
+        write(path, std::move(value), std::move(purpose));
+        steps_.back().optional = true;
+    }
+
+    [[nodiscard]] const Backing& backing(const Lun& lun) const { return backings_.at(lun.number); }
+
+    [[nodiscard]] std::string store_path(const Lun& lun) const {
+        return fmt::format("{}/{}", adapter_path(backing(lun).kind, wanted_.iqn),
+                           backstore_name(wanted_.iqn, lun.number));
+    }
+
+    void backstore(const Lun& lun) {
+        const std::string path = store_path(lun);
+        const std::string what = fmt::format("backing store of LUN {}", lun.number);
+        shared_folder(adapter_path(backing(lun).kind, wanted_.iqn), what);
+        folder(path, what);
+        if (backing(lun).kind == Backing::Kind::block) {
+            write(path + "/control", "udev_path=" + lun.path, what);
+            if (lun.read_only) {
+                write(path + "/control", "readonly=1", what);
+            }
+        } else {
+            // Without fd_buffered_io LIO opens the file with O_DSYNC.
+            write(path + "/control",
+                  fmt::format("fd_dev_name={},fd_dev_size={}", lun.path, backing(lun).bytes), what);
+        }
+        write_if_known(path + "/udev_path", lun.path, what);
+        write(path + "/enable", "1", opening(lun));
+        identity(lun, path);
+        for (const auto& [name, value] : wanted_.lun_attributes) {
+            write(fmt::format("{}/attrib/{}", path, name), value,
+                  fmt::format("{}={} of LUN {}", name, value, lun.number));
+        }
+        if (!wanted_.alua_state.empty()) {
+            alua(lun, path);
+        }
+    }
+
+    void identity(const Lun& lun, const std::string& path) {
+        const std::string what = fmt::format("identity of LUN {}", lun.number);
+        write(path + "/wwn/vpd_unit_serial", lun.identity.serial, what);
+        write_if_known(path + "/wwn/vendor_id", lun.identity.vendor, what);
+        write_if_known(path + "/wwn/product_id", lun.identity.product, what);
+    }
+
+    void alua(const Lun& lun, const std::string& path) {
+        const std::string what = fmt::format("ALUA state of LUN {}", lun.number);
+        const std::string group = fmt::format("{}/alua/{}", path, alua_group);
+        const auto& states = alua_states();
+        const auto state = std::find(states.begin(), states.end(), wanted_.alua_state);
+        folder(group, what);
+        write(group + "/tg_pt_gp_id", fmt::format("{}", alua_group_id), what);
+        write(group + "/alua_access_type", "1", what); // implicit: the cluster decides
+        write(group + "/alua_access_state", fmt::format("{}", state - states.begin()), what);
+    }
+
+    [[nodiscard]] bool authenticated() const {
+        return !wanted_.incoming.empty() ||
+               std::any_of(wanted_.initiators.begin(), wanted_.initiators.end(),
+                           [](const Initiator& one) { return !one.incoming.empty(); });
+    }
+
+    void target() {
+        const bool open = wanted_.initiators.empty();
+        shared_folder(std::string(fabric), "the iSCSI fabric");
+        folder(target_path(wanted_.iqn), "the target");
+        folder(group_, "the portal group");
+        const auto attribute = [&](std::string_view name, bool on) {
+            write(fmt::format("{}/attrib/{}", group_, name), on ? "1" : "0", std::string(name));
+        };
+        attribute("authentication", authenticated());
+        attribute("generate_node_acls", open);
+        attribute("cache_dynamic_acls", open);
+        attribute("demo_mode_write_protect", false);
+        for (const auto& [name, value] : wanted_.session_parameters) {
+            write(fmt::format("{}/param/{}", group_, name), value,
+                  fmt::format("session parameter {}={}", name, value));
+        }
+        if (open) {
+            credentials(group_ + "/auth", wanted_.incoming, wanted_.outgoing);
+        }
+    }
+
+    void credentials(const std::string& path, const Credentials& incoming,
+                     const Credentials& outgoing) {
+        const auto secret = [&](std::string_view name, const std::string& value) {
+            write(fmt::format("{}/{}", path, name), value, "CHAP credentials");
+            steps_.back().secret = true;
+        };
+        if (!incoming.empty()) {
+            secret("userid", incoming.user);
+            secret("password", incoming.password);
+        }
+        if (!outgoing.empty()) {
+            secret("userid_mutual", outgoing.user);
+            secret("password_mutual", outgoing.password);
+        }
+    }
+
+    void exported_lun(const Lun& lun) {
+        const std::string path = fmt::format("{}/lun/lun_{}", group_, lun.number);
+        const std::string what = fmt::format("LUN {}", lun.number);
+        folder(path, what);
+        link(fmt::format("{}/{}", path, lun_link), store_path(lun), what);
+        if (!wanted_.alua_state.empty()) {
+            write(path + "/alua_tg_pt_gp", std::string(alua_group), what);
+        }
+    }
+
+    void acl(const Initiator& initiator) {
+        const std::string name = acl_name(initiator.name);
+        const std::string path = fmt::format("{}/acls/{}", group_, name);
+        if (!admitted_.insert(name).second) {
+            return; // the same but for its capitals
+        }
+        const std::string what = fmt::format("initiator {}", initiator.name);
+        folder(path, what);
+        credentials(path + "/auth",
+                    initiator.incoming.empty() ? wanted_.incoming : initiator.incoming,
+                    initiator.outgoing.empty() ? wanted_.outgoing : initiator.outgoing);
+        mapped_luns(initiator);
+    }
+
+    void mapped_luns(const Initiator& initiator) {
+        const std::string path = fmt::format("{}/acls/{}", group_, acl_name(initiator.name));
+        const std::string what = fmt::format("initiator {}", initiator.name);
+        for (const Lun& lun : wanted_.luns) {
+            const std::string mapped = fmt::format("{}/lun_{}", path, lun.number);
+            folder(mapped, what);
+            link(fmt::format("{}/{}", mapped, lun_link),
+                 fmt::format("{}/lun/lun_{}", group_, lun.number), what);
+            write(mapped + "/write_protect", lun.read_only ? "1" : "0", what);
+        }
+    }
+
+    const Specification& wanted_;
+    const Backings& backings_;
+    std::string group_;
+    std::set<std::string> admitted_;
+    std::vector<Step> steps_;
+};
+
+class Removal {
+public:
+    explicit Removal(const std::string& iqn)
+        : sessions_(sessions_path(iqn)) {}
+
+    void folder(const std::string& path, std::string purpose) {
+        steps_.push_back({Step::Verb::remove_directory, path, {}, std::move(purpose)});
+    }
+    void link(const std::string& path, std::string purpose) {
+        steps_.push_back({Step::Verb::remove_link, path, {}, std::move(purpose)});
+    }
+    void write(const std::string& path, std::string value, std::string purpose) {
+        steps_.push_back({Step::Verb::write, path, std::move(value), std::move(purpose)});
+    }
+    void lun(const LunFolder& lun, const std::string& purpose) {
+        for (const Link& link_to : lun.links) {
+            link(link_to.path, purpose);
+        }
+        folder(lun.path, purpose);
+    }
+    void group(const PortalGroup& group) {
+        for (const std::string& portal : group.portals) {
+            folder(portal, fmt::format("portal {}", base_name(portal)));
+        }
+        if (group.enabled) {
+            write(group.path + "/enable", "0", "ending the sessions, when their I/O has ended");
+        }
+        steps_.push_back({Step::Verb::await_zero, sessions_, {}, "the end of the last session"});
+        for (const AclFolder& acl : group.acls) {
+            for (const LunFolder& mapped : acl.luns) {
+                lun(mapped, fmt::format("{} of {}", base_name(mapped.path), base_name(acl.path)));
+            }
+            folder(acl.path, fmt::format("initiator {}", base_name(acl.path)));
+        }
+        for (const LunFolder& exported : group.luns) {
+            lun(exported, std::string(base_name(exported.path)));
+        }
+        folder(group.path, "the portal group");
+    }
+    void backstore(const Backstore& store) {
+        for (const std::string& group : store.alua_groups) {
+            folder(group, fmt::format("ALUA group {}", base_name(group)));
+        }
+        folder(store.path, fmt::format("backing store {}", base_name(store.path)));
+    }
+    void adapter(const std::string& path) {
+        folder(path, fmt::format("adapter {}", base_name(path)));
+        steps_.back().optional = true; // another target may have begun to use it
+    }
+    std::vector<Step> take() { return std::move(steps_); }
+
+private:
+    std::string sessions_;
+    std::vector<Step> steps_;
+};
+
+/// A run that dies in between must leave a target that is still known as ours.
+std::vector<PortalGroup> ours_last(const Inventory& inventory) {
+    std::vector<PortalGroup> groups = inventory.groups;
+    std::stable_partition(groups.begin(), groups.end(), [&](const PortalGroup& group) {
+        return group.path != group_path(inventory.iqn);
+    });
+    for (PortalGroup& group : groups) {
+        std::stable_partition(group.luns.begin(), group.luns.end(), [&](const LunFolder& lun) {
+            return std::none_of(lun.links.begin(), lun.links.end(), [&](const Link& link) {
+                return is_backstore_of(base_name(link.target), inventory.iqn);
+            });
+        });
+    }
+    return groups;
+}
+
+} // namespace
+
+std::string opening(const Lun& lun) {
+    return fmt::format("opening {} for LUN {}", lun.path, lun.number);
+}
+
+std::vector<Step> build_steps(const Specification& wanted, const Backings& backings) {
+    return Build(wanted, backings).take();
+}
+
+std::vector<Step> joining_steps(const Specification& wanted, const Backings& backings) {
+    return Build(wanted, backings).take_luns();
+}
+
+std::vector<Step> removal_steps(const Inventory& inventory) {
+    Removal removal(inventory.iqn);
+    for (const PortalGroup& group : ours_last(inventory)) {
+        removal.group(group);
+    }
+    if (inventory.target) {
+        removal.folder(target_path(inventory.iqn), "the target");
+    }
+    for (const Backstore& store : inventory.backstores) {
+        removal.backstore(store);
+    }
+    for (const std::string& adapter : inventory.adapters) {
+        removal.adapter(adapter);
+    }
+    return removal.take();
+}
+
+std::vector<Step> leaving_steps(const Inventory& inventory, std::uint64_t lun) {
+    const std::string name = fmt::format("lun_{}", lun);
+    Removal removal(inventory.iqn);
+    for (const PortalGroup& group : inventory.groups) {
+        for (const AclFolder& acl : group.acls) {
+            for (const LunFolder& mapped : acl.luns) {
+                if (base_name(mapped.path) == name) {
+                    removal.lun(mapped, fmt::format("{} of {}", name, base_name(acl.path)));
+                }
+            }
+        }
+        for (const LunFolder& exported : group.luns) {
+            if (base_name(exported.path) == name) {
+                removal.lun(exported, name);
+            }
+        }
+    }
+    for (const Backstore& store : inventory.backstores) {
+        if (base_name(store.path) == backstore_name(inventory.iqn, lun)) {
+            removal.backstore(store);
+        }
+    }
+    return removal.take();
+}
+
+} // namespace twinsite::target::lio
