@@ -7,7 +7,6 @@
 #include <twinsite/block/facts.hpp>
 #include <twinsite/block/thin_pool.hpp>
 #include <twinsite/log/log.hpp>
-#include <twinsite/target/lio.hpp>
 #include <twinsite/target/login_check.hpp>
 
 #include <arpa/inet.h>
@@ -18,6 +17,7 @@
 #include <algorithm>
 #include <array>
 #include <cerrno>
+#include <set>
 #include <system_error>
 
 namespace twinsite::iscsi_target {
@@ -55,8 +55,8 @@ std::string look_for_errors(const std::vector<std::string>& names) {
 }
 
 /// A device or file, whatever its path. Error: it cannot be looked at.
-Result<std::string> what_is_at(const std::string& path) {
-    return target::SystemBackingInspector().inspect(path).map([](const target::Backing& backing) {
+Result<std::string> what_is_at(target::BackingInspector& inspector, const std::string& path) {
+    return inspector.inspect(path).map([](const target::Backing& backing) {
         return backing.kind == target::Backing::Kind::block ? backing.device_number : backing.inode;
     });
 }
@@ -66,7 +66,7 @@ Result<std::string> what_is_at(const std::string& path) {
 void LocalBackingWatch::remember(const target::Specification& wanted) {
     std::string text;
     for (const target::Lun& lun : wanted.luns) {
-        text += fmt::format("{} {}\n", lun.path, what_is_at(lun.path).value_or("?"));
+        text += fmt::format("{} {}\n", lun.path, what_is_at(inspector_, lun.path).value_or("?"));
     }
     const auto kept = make_state_folder(folder_).and_then(
         [&] { return replace_file(folder_ / (wanted.iqn + ".luns"), text); });
@@ -78,7 +78,7 @@ void LocalBackingWatch::remember(const target::Specification& wanted) {
 std::string LocalBackingWatch::replaced(const target::Specification& wanted) const {
     const std::string kept = read_file(folder_ / (wanted.iqn + ".luns"), 65536).value_or("");
     for (const target::Lun& lun : wanted.luns) {
-        const auto now = what_is_at(lun.path);
+        const auto now = what_is_at(inspector_, lun.path);
         if (!now && now.error().kind == ErrorKind::timeout) {
             return fmt::format("LUN {}: {}", lun.number, now.error().message);
         }
@@ -120,6 +120,7 @@ std::string LocalBackingWatch::warning(const target::Specification& wanted, unsi
     if (std::string other = replaced(wanted); !other.empty()) {
         return other;
     }
+    std::set<std::string> devices;
     std::vector<std::string> names;
     for (const target::Lun& lun : wanted.luns) {
         const auto number = block::device_number(lun.path);
@@ -130,8 +131,10 @@ std::string LocalBackingWatch::warning(const target::Specification& wanted, unsi
             !warning.empty()) {
             return fmt::format("LUN {}: {}", lun.number, warning);
         }
-        const auto stack = block::stack_of(*number);
-        names.insert(names.end(), stack.begin(), stack.end());
+        if (devices.insert(*number).second) {
+            const auto stack = block::stack_of(*number);
+            names.insert(names.end(), stack.begin(), stack.end());
+        }
     }
     return errors_of(wanted.iqn, names);
 }

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <twinsite/process/command.hpp>
+#include <twinsite/target/lio.hpp>
 #include <twinsite/target/specification.hpp>
 
 #include <filesystem>
@@ -31,8 +32,10 @@ public:
 /// takes longer than the rest of a monitor, so it is read once a minute; FOLDER keeps what it said.
 class LocalBackingWatch final : public BackingWatch {
 public:
-    explicit LocalBackingWatch(std::filesystem::path folder)
-        : folder_(std::move(folder)) {}
+    /// INSPECTOR outlives this object.
+    LocalBackingWatch(std::filesystem::path folder, target::BackingInspector& inspector)
+        : folder_(std::move(folder))
+        , inspector_(inspector) {}
 
     void remember(const target::Specification& wanted) override;
     std::string warning(const target::Specification& wanted, unsigned pool_warn) override;
@@ -45,6 +48,7 @@ private:
                                         const std::vector<std::string>& names) const;
 
     std::filesystem::path folder_;
+    target::BackingInspector& inspector_;
 };
 
 // Whether this node can be reached where it exports.

@@ -9,6 +9,8 @@
 #include <twinsite/target/lio.hpp>
 #include <twinsite/target/tgt.hpp>
 
+#include <algorithm>
+
 namespace {
 
 using namespace twinsite;
@@ -57,7 +59,7 @@ struct Assembly {
     iscsi_target::EitherEngine either;
     iscsi_target::LoginCheck network;
     iscsi_target::SystemLocalAddresses addresses;
-    iscsi_target::LocalBackingWatch backing{run_directory};
+    iscsi_target::LocalBackingWatch backing{run_directory, inspector};
 };
 
 /// Whether ENGINE runs on this node; what does not run exports nothing. What cannot be told counts
@@ -100,6 +102,15 @@ ocf::Outcome look(Assembly& assembly, ocf::Outcome (TargetAgent::*action)()) {
     TargetAgent agent(assembly.request, {engine(assembly), assembly.network, assembly.addresses,
                                          assembly.backing, [](const std::string&) {}});
     return (agent.*action)();
+}
+
+ocf::Outcome monitor(Assembly& assembly) {
+    if (const auto luns = target::parse_luns(assembly.request.values.text("luns"))) {
+        std::vector<std::string> paths(luns->size());
+        std::ranges::transform(*luns, paths.begin(), &target::Lun::path);
+        assembly.inspector.look_once_at(paths);
+    }
+    return look(assembly, &TargetAgent::monitor);
 }
 
 /// Run ACTION in a second process, under the target's lock.
@@ -155,7 +166,7 @@ ocf::ActionTable make_agent(const ocf::Request& request) {
     return {{"start", [assembly] { return change(*assembly, &TargetAgent::start); }},
             {"stop", [assembly] { return stop(*assembly); }},
             {"reload-agent", [assembly] { return change(*assembly, &TargetAgent::reload); }},
-            {"monitor", [assembly] { return look(*assembly, &TargetAgent::monitor); }},
+            {"monitor", [assembly] { return monitor(*assembly); }},
             {"validate-all", [assembly] { return look(*assembly, &TargetAgent::validate); }}};
 }
 

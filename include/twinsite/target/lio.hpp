@@ -7,6 +7,8 @@
 #include <twinsite/target/exported.hpp>
 
 #include <cstdint>
+#include <map>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -50,6 +52,16 @@ public:
     Result<Backing> inspect(const std::string& path) override;
     Status check_free(const std::string& path) override;
     std::vector<std::string> holders(const std::string& path) override;
+
+    /// For an action that only observes: when the first of PATHS is asked for, all are looked at,
+    /// and never again. Each look needs a thread, and sixteen cost as much as a whole monitor.
+    void look_once_at(const std::vector<std::string>& paths);
+
+private:
+    void look_at_all();
+
+    std::map<std::string, std::optional<Result<Backing>>> once_;
+    bool looked_ = false;
 };
 
 /// Whether LIO can be asked.

@@ -19,6 +19,7 @@
 #include <array>
 #include <cerrno>
 #include <filesystem>
+#include <utility>
 
 namespace twinsite::target {
 
@@ -57,7 +58,10 @@ void make_reservations_folder() {
     }
 }
 
-Result<Backing> look_at(const std::string& path) {
+/// By device number: the files of a target mostly lie on one file system.
+using Sectors = std::map<dev_t, unsigned>;
+
+Result<Backing> look_at(const std::string& path, Sectors& sectors) {
     struct stat info {};
     if (::stat(path.c_str(), &info) != 0) {
         return fail(error_from_errno(errno, path));
@@ -74,21 +78,60 @@ Result<Backing> look_at(const std::string& path) {
                        .sector = facts.sector};
     }
     if (S_ISREG(info.st_mode)) {
+        if (!sectors.contains(info.st_dev)) {
+            sectors[info.st_dev] = block::facts_of(number(info.st_dev)).sector;
+        }
         // Root may write everything but what is mounted read-only or made immutable.
         return Backing{.kind = Backing::Kind::file,
                        .bytes = static_cast<std::uint64_t>(info.st_size),
                        .inode = fmt::format("{}:{}", info.st_dev, info.st_ino),
                        .read_only = ::faccessat(AT_FDCWD, path.c_str(), W_OK, AT_EACCESS) != 0,
-                       .sector = block::facts_of(number(info.st_dev)).sector};
+                       .sector = sectors[info.st_dev]};
     }
     return fail(ErrorKind::conflict,
                 fmt::format("{} is neither a block device nor a regular file", path));
 }
 
+Result<Backing> look_in_time(const std::string& path) {
+    return bounded_by_files<Backing>(path, [path] {
+        Sectors sectors;
+        return look_at(path, sectors);
+    });
+}
+
 } // namespace
 
 Result<Backing> SystemBackingInspector::inspect(const std::string& path) {
-    return bounded_by_files<Backing>(path, [path] { return look_at(path); });
+    if (!once_.contains(path)) {
+        return look_in_time(path);
+    }
+    if (!std::exchange(looked_, true)) {
+        look_at_all();
+    }
+    std::optional<Result<Backing>>& seen = once_.at(path);
+    if (!seen) { // one of them hangs: only a look at each tells which
+        seen = look_in_time(path);
+    }
+    return *seen;
+}
+
+void SystemBackingInspector::look_once_at(const std::vector<std::string>& paths) {
+    for (const std::string& path : paths) {
+        once_.try_emplace(path);
+    }
+}
+
+void SystemBackingInspector::look_at_all() {
+    auto all = bounded_by_files<decltype(once_)>("the LUNs' paths", [seen = once_]() mutable {
+        Sectors sectors;
+        for (auto& [path, backing] : seen) {
+            backing = look_at(path, sectors);
+        }
+        return std::move(seen);
+    });
+    if (all) {
+        once_ = std::move(*all);
+    }
 }
 
 Status SystemBackingInspector::check_free(const std::string& path) {
