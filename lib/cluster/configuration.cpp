@@ -37,8 +37,21 @@ Result<xml::Document> parse(std::string_view text) {
     return document;
 }
 
+/// Of FIRST and the siblings after it.
+template <typename Node>
+std::size_t count_from(const Node* first) {
+    std::size_t count = 0;
+    for (; first != nullptr; first = first->next) {
+        ++count;
+    }
+    return count;
+}
+
 site::Xml from_tree(const xmlNode* tree) {
     site::Xml xml;
+    // With a large CIB, most of the time goes into asking for memory.
+    xml.attributes.reserve(count_from(tree->properties));
+    xml.children.reserve(count_from(tree->children));
     // Domains have elements of qemu's: without its prefix they would be others.
     xml.name = tree->ns == nullptr || tree->ns->prefix == nullptr
                    ? text_of(tree->name)

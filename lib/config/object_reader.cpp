@@ -17,17 +17,19 @@ void Findings::add(std::string_view code, std::string_view path, std::string pro
 }
 
 std::string below(std::string_view path, std::string_view key) {
-    std::string step;
+    std::string whole; // made for every value of the file, so in one piece
+    whole.reserve(path.size() + 1 + key.size());
+    whole.append(path).push_back('/');
     for (const char c : key) {
         if (c == '~') {
-            step += "~0";
+            whole += "~0";
         } else if (c == '/') {
-            step += "~1";
+            whole += "~1";
         } else {
-            step += c;
+            whole += c;
         }
     }
-    return fmt::format("{}/{}", path, step);
+    return whole;
 }
 
 std::string below(std::string_view path, std::size_t index) {

@@ -86,15 +86,11 @@ Spread spread_in(const Topology& topology, const std::vector<std::size_t>& order
 /// Puts VMs whose hosts are gone on the hosts that are left, beside those that run there.
 class Evacuation {
 public:
-    Evacuation(const Topology& topology, const Reach& reach, const std::vector<std::string>& hosts,
-               const HostMemory::Allowed& gone)
+    /// MEMORY: of all hosts, before any is gone.
+    Evacuation(const Reach& reach, HostMemory memory, const HostMemory::Allowed& gone)
         : reach_(reach)
         , left_([gone](const Node& node) { return !gone(node); })
-        , memory_(topology, left_) {
-        for (std::size_t i = 0; i < topology.vms.size(); ++i) {
-            memory_.take(hosts[i], topology.vms[i]);
-        }
-    }
+        , memory_(std::move(memory)) {}
 
     /// "" where Pacemaker has no choice: it takes the only host, or none.
     std::string place(const Topology& topology, const Vm& vm, std::string_view site) {
@@ -257,9 +253,13 @@ std::vector<std::string> normal_hosts(const Topology& topology) {
 std::vector<Refuge> refuges(const Topology& topology) {
     const std::vector<std::string> hosts = preferred_hosts(topology);
     const Reach reach(topology);
+    HostMemory memory(topology, [](const Node&) { return true; });
+    for (std::size_t i = 0; i < hosts.size(); ++i) {
+        memory.take(hosts[i], topology.vms[i]);
+    }
     std::vector<Refuge> all(topology.vms.size());
     for (const Node& lost : topology.nodes) {
-        Evacuation evacuation(topology, reach, hosts,
+        Evacuation evacuation(reach, memory,
                               [&](const Node& node) { return node.name == lost.name; });
         for (std::size_t i = 0; i < all.size(); ++i) {
             if (hosts[i] == lost.name) {
@@ -268,8 +268,7 @@ std::vector<Refuge> refuges(const Topology& topology) {
         }
     }
     for (const std::string& lost : topology.sites) {
-        Evacuation evacuation(topology, reach, hosts,
-                              [&](const Node& node) { return node.site == lost; });
+        Evacuation evacuation(reach, memory, [&](const Node& node) { return node.site == lost; });
         for (std::size_t i = 0; i < all.size(); ++i) {
             for (const std::string& site : topology.sites) {
                 if (topology.vms[i].home == lost && site != lost) {
