@@ -1,4 +1,4 @@
-// The background process of a started address, as the agent's actions see it.
+// The guard of a started address: what the agent's actions see of it, and its life.
 #pragma once
 
 #include "agents/vip/decide.hpp"

@@ -1,5 +1,4 @@
-// The element in a live domain's metadata that says which resource the domain belongs to. libvirt
-// carries it along with migrations, and keeps it in its status files.
+// What twinsite changes in a domain's XML before libvirt gets it.
 #pragma once
 
 #include <twinsite/base/result.hpp>
@@ -12,6 +11,9 @@
 #include <string_view>
 
 namespace twinsite::hypervisor {
+
+// The element in a live domain's metadata that says which resource the domain belongs to. libvirt
+// carries it along with migrations, and keeps it in its status files.
 
 inline constexpr const char* mark_namespace = "urn:twinsite:vm:1";
 /// Of the element that says which disks a start gave the domain; nothing changes it later.

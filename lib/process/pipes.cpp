@@ -1,5 +1,4 @@
-// On the wire a message is the number of its parts, and then each with its size. Numbers have ten
-// digits, so that a login script's greeting is not taken for one.
+// Dialogues and streams of lines.
 #include "lib/process/spawn.hpp"
 
 #include <twinsite/base/text.hpp>
@@ -21,6 +20,9 @@
 namespace twinsite::process {
 
 namespace {
+
+// On the wire a message is the number of its parts, and then each with its size. Numbers have ten
+// digits, so that a login script's greeting is not taken for one.
 
 constexpr std::size_t digits = 10;
 constexpr std::size_t most_parts = std::size_t{1} << 20;

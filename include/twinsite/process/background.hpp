@@ -36,8 +36,6 @@ private:
     Clock& clock_;
 };
 
-// Work that goes on after this process has ended.
-
 /// Runs WORK in a process of its own: a new session, standard streams on /dev/null, root directory,
 /// signals at their defaults, and of the open files only KEPT. It starts no program. Not for a
 /// process with threads.

@@ -1,5 +1,4 @@
-// A host whose health is red is left for a better one, and never for none: the rules only add to
-// the scores of the others.
+// What a CIB says of nodes: their health, and the connections to remote ones.
 #include "lib/site/render/cib_parts.hpp"
 
 #include <twinsite/base/copy_scores.hpp>
@@ -9,6 +8,9 @@
 #include <fmt/format.h>
 
 namespace twinsite::site::cib {
+
+// A host whose health is red is left for a better one, and never for none: the rules only add to
+// the scores of the others.
 
 namespace {
 
