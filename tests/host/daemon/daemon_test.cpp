@@ -47,7 +47,12 @@ TEST_F(NodeDaemon, tells_once_of_a_guest_that_dies_and_of_an_address_that_vanish
         ip link add eth0 type veth peer eth1; ip link set eth0 up; ip link set eth1 up
         { guest_primitive a 1h; primitive address vip 1h ip=192.0.2.7 nic=eth0 cidr_netmask=24; } | add_resources
         watched vm_a; watched address
-        for deed in 'kill -9 $before' 'virsh -q destroy a'; do
+        crash() { # where libvirt notices first, the reason is another
+            pkill -STOP -x libvirtd; kill -9 $before
+            await 30 '[ $(told) = 1 ]'
+            pkill -CONT -x libvirtd
+        }
+        for deed in crash 'virsh -q destroy a'; do
             before=$(guest a)
             eval "$deed"
             await 30 '[ "$(guest a)" -gt $before ]'

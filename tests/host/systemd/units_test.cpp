@@ -61,8 +61,10 @@ TEST_F(Units, the_daemon_comes_with_pacemaker_works_in_its_sandbox_and_is_replac
                 <op id='e' name='monitor' interval='1h'/><op id='f' name='start' interval='0' timeout='120s'/></operations></primitive>")");
     await("twinsited status | grep '^a .*domain'");
     await("! twinsited status | grep 'libvirt does not answer'");
-    type("pkill -9 -x qemu-system-x86");
+    // Where libvirt notices first, the reason is another.
+    type("pkill -STOP -x libvirtd; pkill -9 -x qemu-system-x86");
     await("crm_mon -1 | grep 'crashed or was killed'");
+    type("pkill -CONT -x libvirtd");
     type(R"sh(cibadmin --delete --xml-text '<primitive id="a"/>'
             hostname rz1-a
             python3 -c "import urllib.request as u; print(u.urlopen('http://127.0.0.1:9943/metrics').read())" | grep twinsite_quorate
