@@ -7,6 +7,7 @@
 
 #include <twinsite/base/text.hpp>
 #include <twinsite/config/topology_file.hpp>
+#include <twinsite/site/domain.hpp>
 
 #include <fmt/format.h>
 
@@ -28,7 +29,7 @@ Result<std::string> with_named_disks(std::string text, const site::Topology& bef
         std::vector<std::string> disks = vm.disks();
         const auto whole = std::find(disks.begin(), disks.end(), lun.name);
         if (whole != disks.end()) {
-            *whole = fmt::format("{}/{}", lun.name, lun.volumes.front().name);
+            *whole = site::volume_name(lun, lun.volumes.front());
             text = TRY(config::set_member(text,
                                           std::array<std::string_view, 3>{"vms", vm.name, "luns"},
                                           fmt::format("[\"{}\"]", join(disks, "\", \""))));

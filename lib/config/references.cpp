@@ -1,6 +1,7 @@
 #include "lib/config/rules.hpp"
 
 #include <twinsite/base/text.hpp>
+#include <twinsite/site/domain.hpp>
 
 #include <fmt/format.h>
 
@@ -141,7 +142,7 @@ void check_references(const site::Topology& topology, Findings& findings) {
     for (const site::Lun& lun : topology.luns) {
         for (const site::Volume& volume : lun.volumes) {
             if (lun.has_named_volumes()) {
-                volumes.add(fmt::format("{}/{}", lun.name, volume.name));
+                volumes.add(site::volume_name(lun, volume));
             }
         }
     }

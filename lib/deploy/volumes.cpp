@@ -2,6 +2,7 @@
 
 #include <twinsite/base/text.hpp>
 #include <twinsite/deploy/volumes.hpp>
+#include <twinsite/site/domain.hpp>
 
 #include <fmt/format.h>
 
@@ -13,16 +14,13 @@ namespace {
 
 using site::Lun;
 using site::Volume;
+using site::volume_name;
 
 constexpr Milliseconds drbd_timeout{60000};
 constexpr Milliseconds to_fill{24LL * 3600 * 1000};
 
 bool is_nine(const Lun& lun) {
     return lun.mirror.drbd == "9";
-}
-
-std::string name_of(const Lun& lun, const Volume& volume) {
-    return fmt::format("{}/{}", lun.name, volume.name);
 }
 
 Step step(const std::string& node, std::string what, std::vector<std::string> argv,
@@ -52,7 +50,7 @@ Step make_metadata(const Lun& lun, const Volume& volume, const site::Replica& at
     if (is_nine(lun)) {
         words.emplace_back("1"); // peers with a copy
     }
-    return drbdmeta(lun, volume, at, "make the metadata of " + name_of(lun, volume), words);
+    return drbdmeta(lun, volume, at, "make the metadata of " + volume_name(lun, volume), words);
 }
 
 /// Consistent and up to date; to 8.4 also that the peer is outdated, or a disk that is attached
@@ -60,7 +58,8 @@ Step make_metadata(const Lun& lun, const Volume& volume, const site::Replica& at
 Step set_generation(const Lun& lun, const Volume& volume, const site::Replica& at,
                     const std::string& generation) {
     const std::string identifiers = generation + (is_nine(lun) ? "::::1:1" : "::::1:1::::1");
-    return drbdmeta(lun, volume, at, "declare both disks of " + name_of(lun, volume) + " the same",
+    return drbdmeta(lun, volume, at,
+                    "declare both disks of " + volume_name(lun, volume) + " the same",
                     of_some_peer(lun, {"set-gi", "--force", identifiers}));
 }
 
@@ -229,10 +228,10 @@ std::vector<Step> leaving_steps(const Lun& lun, const Volume& volume,
             continue; // adjust would start it
         }
         if (copy.promoted && !is_nine(lun) && copy.changes.leaving.contains(volume.drbd_minor())) {
-            steps.push_back(step(copy.node, "demote " + name_of(lun, volume),
+            steps.push_back(step(copy.node, "demote " + volume_name(lun, volume),
                                  {"drbdsetup", "secondary", minor}));
         }
-        steps.push_back(step(copy.node, "have the mirror let go of " + name_of(lun, volume),
+        steps.push_back(step(copy.node, "have the mirror let go of " + volume_name(lun, volume),
                              {"drbdadm", "adjust", lun.name}));
         steps.back().files = {std::move(copy.file)};
     }
