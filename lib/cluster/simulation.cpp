@@ -191,18 +191,30 @@ void add_resources(const Xml& parent, site::ClusterState& state) {
     }
 }
 
-/// The scheduler shows a remote node as it was last heard of, also when the member that heard it is
-/// lost.
+bool runs_on(const site::ResourceState& resource, const std::string& node) {
+    return std::any_of(resource.running.begin(), resource.running.end(),
+                       [&](const site::Instance& instance) { return instance.node == node; });
+}
+
+/// The scheduler shows a remote node as online while the connection to it is only being tried, and
+/// as it was last heard of when the member that heard it is lost. Neither is a sign of life.
 void doubt_remote_node(site::NodeState& node, const site::ClusterState& state) {
-    if (const site::ResourceState* connection = state.resource(node.name)) {
-        for (const site::Instance& instance : connection->running) {
-            const site::NodeState* member = state.node(instance.node);
-            if (member != nullptr && member->unclean) {
-                node.online = false;
-                node.unclean = true;
-            }
-        }
+    const site::ResourceState* connection = state.resource(node.name);
+    if (connection == nullptr) {
+        return;
     }
+    const bool member_is_lost =
+        std::any_of(state.nodes.begin(), state.nodes.end(), [&](const site::NodeState& member) {
+            return member.unclean && runs_on(*connection, member.name);
+        });
+    if (!member_is_lost && connection->pending != "Starting") {
+        return;
+    }
+    node.online = false;
+    node.unclean = node.unclean || member_is_lost ||
+                   std::any_of(state.resources.begin(), state.resources.end(),
+                               [&](const auto& each) { return runs_on(each.second, node.name); });
+    node.pending = !node.unclean;
 }
 
 Result<site::ClusterState> state_of(const Xml& cib, const Xml& answer) {

@@ -189,9 +189,16 @@ EventResult one_site_takes_over(Stage& stage) {
     script.must(stage.lab().cut(), "cut");
     script.await(seconds(300), "the member's guest is taken over",
                  [&] { return missing_in(stage, "rz1", {"cyan"}); });
-    script.must(
-        stage.hold(seconds(90), [&] { return stage.heard_on("blau") == "rz2-c" ? "" : "it ran"; }),
-        "the remote node's guest starts nowhere else");
+    const auto blau_waits = [&] {
+        if (stage.heard_on("blau") != "rz2-c") {
+            return "it ran";
+        }
+        return stage.lab().on("rz1-a", "twinsite status | grep 'what ran on rz2-c waits'")
+                   ? ""
+                   : "status does not say so";
+    };
+    // Longer than Pacemaker pauses between two tries to connect.
+    script.must(stage.hold(seconds(120), blau_waits), "the remote node's guest waits");
     type(script, "twinsite status | grep -A1 'what ran on rz2-c waits'");
     power_all(script, {"rz2-c"}, "off");
     type(script, "twinsite go-live --without rz2-c --yes");
