@@ -157,12 +157,12 @@ private:
         std::optional<Session> standby;
         Status moved = copy_and_switch(plan, to, guard, standby);
         if (!moved) {
-            const auto ended = end_disk_move(topology_, progress_, *vm_);
+            const auto ended = end_failed_move(plan);
             const std::string outcome = ended ? *ended : ended.error().message;
             if (find_host().value_or(plan.host) != plan.host) {
                 moved.error().message = fmt::format("{} has left {} meanwhile", name_, plan.host);
             }
-            if (!outcome.empty() && outcome != moved.error().message) {
+            if (!moved.error().message.ends_with(outcome)) {
                 moved.error().message += "; " + outcome;
             }
         }
@@ -170,6 +170,16 @@ private:
         static_cast<void>(guard.commit());
         static_cast<void>(standby && standby->commit());
         return moved;
+    }
+
+    /// Says which disk counts, also when the guard or the node that stands by was first to end it.
+    Result<std::string> end_failed_move(const site::DiskMove& plan) {
+        std::string outcome = TRY(end_disk_move(topology_, progress_, *vm_));
+        if (!outcome.empty()) {
+            return outcome;
+        }
+        TRY(read_files()); // a mark goes only after every node has written them
+        return outcome_of(plan, site::choose_disk(topology_, domain_, plan.to).has_value());
     }
 
     Status copy_and_switch(const site::DiskMove& plan, const NamedDisk& to, Session& guard,

@@ -127,6 +127,11 @@ Result<Session> session_for_move(const std::string& host, const std::string& vm)
     return session;
 }
 
+std::string outcome_of(const site::DiskMove& move, bool has_moved) {
+    return has_moved ? fmt::format("{} of {} is now on {}", move.device, move.vm, move.to)
+                     : fmt::format("{} of {} stays on its old disk", move.device, move.vm);
+}
+
 std::vector<std::string> Switchover::nodes_without_mark() const {
     const site::Xml mark = site::mark_xml(move_.vm, site::to_mark(move_));
     std::string path = fmt::format("//meta_attributes[@id='{}']", mark.get("id"));
@@ -239,7 +244,7 @@ Result<std::string> Switchover::end() {
         case site::Ending::give_up:
             TRY(move_.phase == Phase::switching ? resume() : Status());
             TRY(set_mark(session_, move_.vm, {}));
-            return fmt::format("{} of {} stays on its old disk", move_.device, move_.vm);
+            return outcome_of(move_, false);
         case site::Ending::complete:
             progress_.doing(move_.host, "tell all nodes that the new disk counts");
             TRY(enter(Phase::switched));
@@ -248,7 +253,7 @@ Result<std::string> Switchover::end() {
     }
     TRY(record());
     TRY(set_mark(session_, move_.vm, {}));
-    return fmt::format("{} of {} is now on {}", move_.device, move_.vm, move_.to);
+    return outcome_of(move_, true);
 }
 
 Result<std::string> end_disk_move(const site::Topology& topology, const Progress& progress,

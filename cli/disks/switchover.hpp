@@ -21,6 +21,9 @@ Result<Session> session_for_move(const std::string& host, const std::string& vm)
 Result<std::string> with_moved_disk(std::string text, const site::Vm& vm,
                                     const site::DiskMove& move);
 
+/// The sentence that ends MOVE: which disk counts.
+std::string outcome_of(const site::DiskMove& move, bool has_moved);
+
 class Switchover {
 public:
     /// All references outlive it. SESSION: from session_for_move(), with the host of MOVE, or with

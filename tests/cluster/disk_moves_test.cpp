@@ -55,11 +55,14 @@ EventResult move_is_interrupted(Stage& stage) {
 
 EventResult guest_is_migrated_in_move(Stage& stage) {
     Script script(stage);
-    interrupt(script, move_rosa(script), "keep Pacemaker",
-              "crm_resource -r vm_rosa --move -N rz1-a; crm_resource --wait",
-              "stays on its old disk");
-    script.run(admin, "crm_resource -r vm_rosa --clear && crm_resource --wait", seconds(120));
-    await_one_disk(script);
+    const std::string migrate = "crm_resource -r vm_rosa --move -N rz1-a; crm_resource --wait";
+    const std::string others_end_it = "; while cibadmin -Q | grep -q move_phase; do sleep 1; done";
+    for (const std::string& meanwhile : {migrate, migrate + others_end_it}) {
+        put_rosa_on_plain_host(script);
+        interrupt(script, move_rosa(script), "keep Pacemaker", meanwhile, "stays on its old disk");
+        script.run(admin, "crm_resource -r vm_rosa --clear && crm_resource --wait", seconds(120));
+        await_one_disk(script);
+    }
     script.must_not_restart();
     return script.done();
 }
