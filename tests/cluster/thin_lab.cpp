@@ -32,7 +32,9 @@ EventResult on_thin_pools(Stage& stage) {
         install_guests(script, "/lab/source/journal make");
         for (const std::string& node : stage.plan().node_names) {
             if (node != admin) {
-                script.run(admin, "tar -C /root -c .ssh | ssh " + node + " tar -C /root -x");
+                // Synced, or a node that is fenced in the next half minute comes back without keys.
+                script.run(admin,
+                           "tar -C /root -c .ssh | ssh " + node + " 'tar -C /root -x && sync'");
             }
         }
     }
