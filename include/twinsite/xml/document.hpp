@@ -8,8 +8,8 @@
 #include <string_view>
 #include <vector>
 
-struct _xmlDoc;  // NOLINT(bugprone-reserved-identifier): libxml2's name
-struct _xmlNode; // NOLINT(bugprone-reserved-identifier)
+struct _xmlDoc;  // NOLINT(clang-diagnostic-reserved-identifier): libxml2's name
+struct _xmlNode; // NOLINT(clang-diagnostic-reserved-identifier)
 
 namespace twinsite::xml {
 
