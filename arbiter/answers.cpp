@@ -99,6 +99,17 @@ Reply Arbiter::about_member(const std::string& host) const {
                        fmt::format("without {} and the witness the others would end too", host)};
 }
 
+Reply Arbiter::about_other_copy(const std::string& lun) const {
+    if (const auto its = plan_.luns.find(lun); its != plan_.luns.end()) {
+        for (const std::string& host : without(its->second.copies, members_)) {
+            if (!seen_.is_dead(host)) {
+                return {Proof::given, 0, fmt::format("{} is beyond a cut", host)};
+            }
+        }
+    }
+    return {Proof::refused, 0, "no copy of it lives beyond a cut"};
+}
+
 void Arbiter::prove_death(const std::string& host) {
     const auto verdict = [&] {
         return is_dead_by_time(plan_.hosts, standing(), seen_, host, silence_of(host),
@@ -220,6 +231,9 @@ Reply Arbiter::answer(const std::vector<std::string>& words) {
     }
     if (question == question::spare) {
         return about_member(name);
+    }
+    if (question == question::apart) {
+        return about_other_copy(name);
     }
     for (const std::string_view each : {question::contained, question::condemn, question::off,
                                         question::confirmed, question::dead, question::copies}) {

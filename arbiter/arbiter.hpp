@@ -70,6 +70,7 @@ private:
     [[nodiscard]] Reply about_member(const std::string& host) const;
     /// Pacemaker may have fenced HOST while the witness was away, and does not do it again.
     void prove_death(const std::string& host);
+    [[nodiscard]] Reply about_other_copy(const std::string& lun) const;
     Reply about_lun(std::string_view question, const Parted& parted);
     Reply about_solo(std::string_view question, const std::string& lun, std::int64_t revision);
     [[nodiscard]] std::string copies_beside(const std::string& host) const;

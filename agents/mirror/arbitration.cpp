@@ -24,6 +24,15 @@ arbiter::Verdict Arbitration::ask(std::string_view question, const Deadline& dea
     if (contact && contact->peer == Role::secondary) {
         words.emplace_back(question::peer_was_unpromoted);
     }
+    return verdict_on(words, deadline);
+}
+
+arbiter::Verdict Arbitration::is_apart(const Deadline& deadline) const {
+    return verdict_on({std::string(question::apart), lun_}, deadline);
+}
+
+arbiter::Verdict Arbitration::verdict_on(const std::vector<std::string>& words,
+                                         const Deadline& deadline) const {
     const auto reply = arbiter::ask(words, clock_, deadline, folders_.arbiter);
     return reply ? arbiter::Verdict{reply->proof, reply->reason}
                  : arbiter::Verdict{arbiter::Proof::not_yet, reply.error().message};

@@ -10,6 +10,7 @@
 
 #include <string>
 #include <string_view>
+#include <vector>
 
 namespace twinsite::mirror {
 
@@ -24,10 +25,15 @@ public:
     [[nodiscard]] bool in_charge() const;
     /// QUESTION is go_on, promote, would_promote or seize. Nobody's answer is not_yet.
     [[nodiscard]] arbiter::Verdict ask(std::string_view question, const Deadline& deadline) const;
+    /// Given when the other copy's host lives in another part of the cluster.
+    [[nodiscard]] arbiter::Verdict is_apart(const Deadline& deadline) const;
     /// Both copies are the same again: neither is written alone any more.
     void end_solo(LocalReplica& mirror, const Deadline& deadline) const;
 
 private:
+    [[nodiscard]] arbiter::Verdict verdict_on(const std::vector<std::string>& words,
+                                              const Deadline& deadline) const;
+
     std::string lun_;
     Folders folders_;
     Clock& clock_;

@@ -312,6 +312,14 @@ std::string LocalCaretaker::held_back(const Observation& seen, const Deadline& d
         unsent > 0) {
         return fmt::format("not promoted: the peer has not sent {} KiB that it wrote", unsent);
     }
+    // The mirror's link may work while Corosync's does not. This part of the cluster then takes the
+    // LUN for stopped, and only the score keeps it from planning a promotion.
+    if (has_promoted_peer(seen) && arbitration_.in_charge()) {
+        const auto apart = arbitration_.is_apart(deadline.within(clock_, timeout));
+        if (apart.proof == arbiter::Proof::given) {
+            return fmt::format("not promoted: {}, and has it promoted", apart.reason);
+        }
+    }
     // A peer that has lost its disk is connected, and yet cannot send what this copy lacks.
     const bool stays_behind = memory && memory->peer_is_ahead && seen.role != Role::primary &&
                               !has_several_peers(seen) && !is_whole(seen);

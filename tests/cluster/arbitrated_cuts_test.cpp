@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 
 #include <cstdlib>
+#include <utility>
 
 namespace twinsite::lab {
 namespace {
@@ -39,6 +40,28 @@ EventResult mirrors_alone_are_cut(Stage& stage) {
     await_writes_in_cut(story);
     story.all_count(seconds(15));
     story.must(story.lab().join(), "join");
+    return story.end();
+}
+
+/// The mirrors stay whole, so each site has a good copy of a LUN that it takes for stopped.
+EventResult corosync_alone_is_cut(Stage& stage) {
+    Story story(stage);
+    for (const std::string& node : rz1) {
+        story.deafen(node, rz2, Story::Traffic::corosync);
+    }
+    story.await_status("rz1-a", "beyond");
+    story.await_status("rz2-a", "beyond");
+    story.all_count(seconds(30)); // some monitors of each copy
+    for (const auto& [node, lun] : {std::pair{"rz1-a", "blue"}, {"rz2-a", "red"}}) {
+        story.run(node,
+                  fmt::format("test \"$(crm_attribute --promotion=mirror_{} --query --quiet)\" "
+                              "= -INFINITY",
+                              lun));
+        await_settled(story, node);
+    }
+    for (const std::string& node : rz1) {
+        story.hear_again(node);
+    }
     return story.end();
 }
 
@@ -191,6 +214,8 @@ INSTANTIATE_TEST_SUITE_P(
         Event{"long_cut", "a cut lasts, and somebody wants to change the cluster", long_cut},
         Event{"mirrors_cut", "only the storage network between the sites fails",
               mirrors_alone_are_cut},
+        Event{"corosync_cut", "only Corosync does not get through between the sites",
+              corosync_alone_is_cut},
         Event{"flaps", "the link fails five times, for 1 to 9 s", flaps},
         Event{"one_way", "one site hears nothing of the other, which still hears it", one_way},
         Event{"stop_fails", "a VM cannot be stopped on a living host", stop_fails},

@@ -71,15 +71,16 @@ void Story::await_status(const std::string& node, const std::string& words) {
     });
 }
 
-void Story::deafen(const std::string& node, const Names& others) {
+void Story::deafen(const std::string& node, const Names& others, Traffic traffic) {
+    const char* udp_only = traffic == Traffic::corosync ? "match ip protocol 17 0xff" : "";
     run(node,
         fmt::format(R"(modprobe -a sch_ingress cls_u32 act_gact && for wire in cluster0 storage0; do
     tc qdisc add dev $wire ingress || exit
     for from in $(jq -r '.nodes["{}"].addresses.cluster[]' /etc/twinsite/topology.json); do
-        tc filter add dev $wire ingress protocol ip u32 match ip src $from action drop || exit
+        tc filter add dev $wire ingress protocol ip u32 match ip src $from {} action drop || exit
     done
 done)",
-                    fmt::join(others, "\", \"")));
+                    fmt::join(others, "\", \""), udp_only));
 }
 
 void Story::hear_again(const std::string& node) {

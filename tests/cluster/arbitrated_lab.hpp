@@ -31,8 +31,9 @@ public:
     void stay_down(const Names& guests, std::chrono::seconds duration);
     /// Until `twinsite status` on NODE says WORDS.
     void await_status(const std::string& node, const std::string& words);
-    /// NODE hears nothing from OTHERS any more, on any network; they still hear it.
-    void deafen(const std::string& node, const Names& others);
+    enum class Traffic { all, corosync };
+    /// NODE hears no such TRAFFIC from OTHERS any more, on any network; they still hear it.
+    void deafen(const std::string& node, const Names& others, Traffic traffic = Traffic::all);
     void hear_again(const std::string& node);
     /// Everything comes home; only NODES may have booted, and only GUESTS restarted.
     EventResult end(const Names& nodes = {}, const Names& guests = {});

@@ -34,6 +34,8 @@ inline constexpr std::string_view dead = "dead"; ///< HOST: proven by time
 /// HOST: given, with "LUN=HOST ..." for the copies here of the LUNs that it has a copy of.
 inline constexpr std::string_view copies = "copies";
 inline constexpr std::string_view luns = "luns"; ///< VM: given, with the LUNs that it lives on
+/// LUN: given when the host of its other copy is no member here, and not proven dead either.
+inline constexpr std::string_view apart = "apart";
 // LUN MS, which is for how long its copies have not seen each other, and PEER_WAS_UNPROMOTED where
 // that is known of that moment.
 inline constexpr std::string_view peer_was_unpromoted = "peer-was-unpromoted";

@@ -43,6 +43,16 @@ TEST_F(Service, a_quiet_cluster_changes_next_to_nothing_at_the_witness) {
     EXPECT_TRUE(shared.read().present.contains("a1")) << "its lease had run out";
 }
 
+TEST_F(Service, the_other_copy_is_apart_from_a_cut_until_its_hosts_death) {
+    EXPECT_EQ(proof(a1, {"apart", "blue"}), Proof::refused);
+    cut();
+    EXPECT_EQ(a1.arbiter.answer({"apart", "blue"}).reason, "b1 is beyond a cut");
+    EXPECT_EQ(proof(b1, {"apart", "red"}), Proof::given);
+    EXPECT_EQ(proof(a1, {"apart", "green"}), Proof::refused);
+    ASSERT_EQ(proof(a1, {"off", "b1"}), Proof::given);
+    EXPECT_EQ(proof(a1, {"apart", "blue"}), Proof::refused) << "DRBD may not have noticed yet";
+}
+
 TEST_F(Service, a_lun_moves_when_its_host_is_drained) {
     trust();
     EXPECT_NE(proof(b1, {"promote", "red", "500"}), Proof::given) << "a1 may write it";

@@ -145,6 +145,21 @@ TEST_F(Arbitrated, a_copy_that_has_to_wait_is_held_back_and_not_degraded) {
     EXPECT_EQ(care.held_back(drbd.now, soon()), "");
 }
 
+TEST_F(Arbitrated, a_copy_that_follows_one_beyond_a_cut_is_held_back) {
+    drbd.now = testing::FakeMirror::connected(Role::secondary);
+    drbd.now.peers.front().role = Role::primary;
+    FakeArbiter arbiter(folders.arbiter);
+    arbiter.says("apart", "given 0 rz2-a is beyond a cut");
+    auto care = caretaker();
+    EXPECT_EQ(care.held_back(drbd.now, soon()),
+              "not promoted: rz2-a is beyond a cut, and has it promoted");
+    drbd.now.peers.front().role = Role::secondary;
+    EXPECT_EQ(care.held_back(drbd.now, soon()), "") << "one of the two has to be";
+    drbd.now.peers.front().role = Role::primary;
+    arbiter.says("apart", "refused 0 no copy of it lives beyond a cut");
+    EXPECT_EQ(care.held_back(drbd.now, soon()), "") << "a planned move needs the score";
+}
+
 TEST_F(Arbitrated, copies_that_are_the_same_again_end_what_was_noted_before_they_were_looked_at) {
     drbd.now = testing::FakeMirror::connected(Role::primary);
     FakeArbiter arbiter(folders.arbiter);
