@@ -12,6 +12,7 @@
 
 #include <algorithm>
 #include <map>
+#include <mutex>
 #include <set>
 #include <stdexcept>
 
@@ -44,7 +45,9 @@ std::uint16_t bound(int type, std::uint16_t wanted) {
 } // namespace
 
 std::uint16_t free_port() {
+    static std::mutex mutex;
     static std::set<std::uint16_t> given; // their servers may not have started yet
+    const std::scoped_lock lock(mutex);
     for (int tries = 0; tries < 100; ++tries) {
         const std::uint16_t port = bound(SOCK_STREAM, 0);
         if (port != 0 && bound(SOCK_DGRAM, port) == port && given.insert(port).second) {

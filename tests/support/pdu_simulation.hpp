@@ -24,7 +24,8 @@ struct FenceRun {
 /// any.
 FenceRun run_fence_agent(const std::string& input, const std::vector<std::string>& arguments = {});
 
-/// A port of the loopback that nobody has now, for TCP or for UDP.
+/// A port of the loopback that nobody has now, for TCP or for UDP. Thread-safe; a process never
+/// gets the same port twice.
 std::uint16_t free_port();
 
 class PduSimulation {

@@ -1,4 +1,5 @@
-twinsite_test(fencing LABEL contract SOURCES actions_test.cpp input_test.cpp snmp3_test.cpp tls_test.cpp walk_test.cpp
+twinsite_test(fencing LABEL contract
+              SOURCES actions_test.cpp free_port_test.cpp input_test.cpp snmp3_test.cpp tls_test.cpp walk_test.cpp
               LINK twinsite_process)
 target_compile_definitions(test_contract_fencing PRIVATE
   TWINSITE_TEST_MODELS="${PROJECT_SOURCE_DIR}/fencing/netpdu/models"
