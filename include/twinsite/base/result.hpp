@@ -28,11 +28,14 @@ std::string_view to_string(ErrorKind kind);
 struct Error {
     ErrorKind kind = ErrorKind::internal;
     std::string message;
+    int error_number = 0; ///< the errno value that caused it; 0 if there is none
 
     /// The same error seen from one level higher: "CONTEXT: message".
     [[nodiscard]] Error in(std::string_view context) const;
 
-    friend bool operator==(const Error&, const Error&) = default;
+    friend bool operator==(const Error& left, const Error& right) {
+        return left.kind == right.kind && left.message == right.message;
+    }
 };
 
 /// The error that an errno value stands for: "WHAT: strerror".

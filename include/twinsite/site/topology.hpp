@@ -117,6 +117,7 @@ struct Mirror {
     bool link_health = false;        ///< a lost or flapping link shows in Pacemaker's node health
     std::string tiebreaker{};        ///< DRBD 9: a node that votes and has no copy; "" for none
     std::vector<MirrorPath> paths{}; ///< DRBD 9; none: over the nodes' storage addresses
+    std::string secret_file{};       ///< shared secret that authenticates the peers; "" for none
     bool operator==(const Mirror&) const = default;
 };
 
@@ -214,6 +215,7 @@ struct Migration {
     std::int64_t speed_mib = 0;   ///< MiB per second, 0: as fast as it goes
     std::int64_t downtime_ms = 0; ///< how long a guest may stand still, 0: the hypervisor's default
     bool auto_converge = false;   ///< a guest that is too busy to be moved is slowed down
+    bool encrypt = false;         ///< the memory stream uses TLS, too
     bool operator==(const Migration&) const = default;
 };
 
