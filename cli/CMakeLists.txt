@@ -1,13 +1,8 @@
 find_package(CLI11 REQUIRED)
+file(GLOB_RECURSE sources CONFIGURE_DEPENDS *.cpp)
 twinsite_program(
   twinsite OUTPUT twinsite DESTINATION ${CMAKE_INSTALL_BINDIR}
-  SOURCES apply.cpp arguments.cpp balance.cpp check.cpp command.cpp deploy.cpp drain.cpp
-          edited_topology.cpp explain.cpp fleet.cpp go_live.cpp grow.cpp import.cpp inventory.cpp
-          live.cpp load_history.cpp local_checks.cpp lun.cpp machines.cpp main.cpp maintain.cpp
-          misuse.cpp move.cpp names.cpp node.cpp output.cpp prediction.cpp rehearse.cpp removal.cpp
-          render.cpp resolve.cpp rolling.cpp running_copies.cpp status.cpp sync.cpp vm.cpp
-          volume.cpp whatif.cpp disks/backup.cpp disks/guests.cpp disks/move_disk.cpp
-          disks/snapshot.cpp disks/storage.cpp disks/subject.cpp disks/switchover.cpp
+  SOURCES ${sources}
   LINK twinsite_arbiter twinsite_backup twinsite_base twinsite_process twinsite_site twinsite_config twinsite_cluster twinsite_deploy twinsite_mirror twinsite_votes CLI11::CLI11
        nlohmann_json::nlohmann_json)
 target_compile_definitions(

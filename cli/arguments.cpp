@@ -1,8 +1,11 @@
 #include "cli/arguments.hpp"
 
+#include "cli/common_arguments.hpp"
 #include "cli/disks/arguments.hpp"
-#include "cli/fleet.hpp"
+#include "cli/disks/volume_arguments.hpp"
 #include "cli/load_history.hpp"
+#include "cli/setup/arguments.hpp"
+#include "cli/vm/arguments.hpp"
 
 #include <twinsite/base/table.hpp>
 
@@ -13,19 +16,6 @@
 namespace twinsite::cli {
 
 namespace {
-
-constexpr const char* only_planned = "Do it; without --yes the plan is only shown";
-constexpr const char* only_shown = "Do it; without --yes the commands are only shown";
-
-void add_consent(CLI::App* command, Consent& consent) {
-    command->add_flag("--yes", consent.yes, only_planned);
-    command->add_flag("--allow-restarts", consent.allow_restarts,
-                      "Even if running VMs are stopped or restarted by it");
-    command
-        ->add_option("--wait", consent.wait_s,
-                     "Then wait until Pacemaker has carried it out, at most this many seconds")
-        ->check(CLI::Range(1U, 86400U));
-}
 
 void describe_file_commands(CLI::App& app, Arguments& all) {
     auto* check = app.add_subcommand("check", "Findings about the topology file");
@@ -92,65 +82,6 @@ void describe_explain(CLI::App& app, Arguments& all) {
         [&all] { all.action = [&all] { return run_explain(all.options, all.explain); }; });
 }
 
-void add_use_disk(CLI::App* command, std::vector<std::string>& disks) {
-    command
-        ->add_option("--use-disk", disks,
-                     "NODE:DEVICE of a disk that may lose what it holds; may be repeated")
-        ->allow_extra_args(false);
-}
-
-void describe_deploy(CLI::App& app, Arguments& all) {
-    auto* deploy = app.add_subcommand(
-        "deploy", "Make a running cluster of machines that have the packages, over ssh");
-    deploy->add_flag("--yes", all.deploy.yes, only_shown);
-    deploy->add_flag("--dry-run", all.deploy.dry_run, "Show the commands only")->excludes("--yes");
-    add_use_disk(deploy, all.deploy.use_disks);
-    deploy->add_flag("--test-fencing", all.deploy.test_fencing,
-                     "At the end switch every other node off and on by its outlets, one after the "
-                     "other, drained");
-    deploy->callback(
-        [&all] { all.action = [&all] { return run_deploy(all.options, all.deploy); }; });
-
-    auto* sync = app.add_subcommand(
-        "sync", "Bring this node's files to all others, and have them take effect");
-    sync->add_flag("--yes", all.sync_yes, only_shown);
-    sync->callback([&all] { all.action = [&all] { return run_sync(all.options, all.sync_yes); }; });
-
-    app.add_subcommand("on-node", "The far end of deploy and sync: an errand from stdin")
-        ->group("")
-        ->callback([&all] { all.action = [] { return static_cast<Exit>(run_on_node()); }; });
-    app.add_subcommand("busy", "Whether a command on this node is changing the cluster")
-        ->group("")
-        ->callback([&all] { all.action = run_busy; });
-}
-
-void describe_maintain(CLI::App& app, Arguments& all) {
-    auto* maintain = app.add_subcommand(
-        "maintain", "Upgrade or reboot the nodes, one after the other, while the VMs run");
-    MaintainOptions& how = all.maintain;
-    maintain->add_option("--each", how.command,
-                         "What to run on each node while it is drained: a program and its "
-                         "arguments, without a shell");
-    maintain->add_flag("--reboot", how.reboot, "Reboot each node");
-    maintain->add_option("--nodes", how.nodes, "Only these")
-        ->delimiter(',')
-        ->allow_extra_args(false);
-    maintain->add_option("--wait", how.wait_s, "Seconds for a reboot, and for copies to catch up")
-        ->capture_default_str()
-        ->check(CLI::Range(1U, 1U << 20));
-    maintain->add_flag("--yes", how.yes, only_shown);
-    maintain->add_flag("--dry-run")
-        ->description("Only show the steps, and how long they take")
-        ->excludes("--yes");
-    maintain->callback([&all] {
-        if (all.maintain.command.empty() && !all.maintain.reboot) {
-            throw CLI::ValidationError("maintain", "say what to do: --each COMMAND, --reboot or "
-                                                   "both");
-        }
-        all.action = [&all] { return run_maintain(all.options, all.maintain); };
-    });
-}
-
 void describe_balance(CLI::App& app, Arguments& all) {
     auto* balance = app.add_subcommand("balance", "Moves that would spread the load more evenly");
     auto* apply = balance->add_flag("--apply", all.balance.apply, "Make them, by live migration");
@@ -163,112 +94,6 @@ void describe_balance(CLI::App& app, Arguments& all) {
     app.add_subcommand("load-history")->group("")->callback([&all] {
         all.action = run_load_history;
     });
-}
-
-void add_removal(CLI::App* command, RemoveOptions& remove, const char* what) {
-    command->add_option("NAME", remove.name, "Its name")->required();
-    command->add_option("--confirm", remove.again, "The same name again")->required();
-    command->add_flag("--yes", remove.yes, what);
-}
-
-void add_size(CLI::App* command, std::int64_t& size_mib, const char* what) {
-    command->add_option("--size-mib", size_mib, what)
-        ->required()
-        ->check(CLI::Range(std::int64_t{1}, std::int64_t{1} << 40));
-}
-
-void describe_growth(CLI::App* grow, Arguments& all) {
-    grow->add_option("NAME", all.grow.name, "LUN or LUN/VOLUME")->required();
-    add_size(grow, all.grow.size_mib, "Its new size in MiB");
-    grow->add_flag("--yes", all.grow.yes, only_planned);
-    grow->callback([&all] { all.action = [&all] { return run_lun_grow(all.options, all.grow); }; });
-}
-
-void describe_luns(CLI::App& app, Arguments& all) {
-    auto* lun =
-        app.add_subcommand("lun", "Add, grow or remove a LUN, with its disks and its target");
-    lun->require_subcommand(1);
-    auto* add = lun->add_subcommand("add", "Add a LUN, configured like the existing ones");
-    site::LunWish& wish = all.add_lun.wish;
-    add->add_option("NAME", wish.name, "Its name")->required();
-    add->add_option("--home", wish.home, "Its home: the site where it is written")->required();
-    add_size(add, wish.size_mib, "Its size in MiB");
-    add->add_option("--ip", wish.ip, "The address of its target");
-    add->add_option("--second-ip", wish.second_ip, "Its address in a second storage network");
-    add->add_option("--disk", wish.disks,
-                    "NODE:DEVICE, one per site; by default disks are made in the nodes' pools")
-        ->allow_extra_args(false);
-    add_use_disk(add, all.add_lun.use_disks);
-    add->add_flag("--yes", all.add_lun.yes, only_shown);
-    add->callback(
-        [&all] { all.action = [&all] { return run_lun_add(all.options, all.add_lun); }; });
-
-    describe_growth(lun->add_subcommand("grow", "Make a LUN larger while its VMs run"), all);
-
-    auto* remove = lun->add_subcommand("remove", "Remove a LUN that no VM uses; its data stay");
-    add_removal(remove, all.remove_lun, only_planned);
-    remove->add_flag("--delete-data", all.remove_lun.delete_data,
-                     "Delete its logical volumes, too");
-    remove->callback(
-        [&all] { all.action = [&all] { return run_lun_remove(all.options, all.remove_lun); }; });
-}
-
-void describe_volumes(CLI::App& app, Arguments& all) {
-    auto* volume = app.add_subcommand(
-        "volume", "Add, grow or remove one disk of a LUN, while its others serve");
-    volume->require_subcommand(1);
-    auto* add = volume->add_subcommand("add", "Add a disk to a LUN");
-    site::VolumeWish& wish = all.add_volume.wish;
-    add->add_option("NAME", all.add_volume.name, "LUN/VOLUME")->required();
-    add_size(add, wish.size_mib, "Its size in MiB");
-    add->add_option("--disk", wish.disks,
-                    "NODE:DEVICE, one per site; by default disks are made in the nodes' pools")
-        ->allow_extra_args(false);
-    add->add_option("--name-first", wish.name_first,
-                    "A name for the disk that a LUN without volumes has");
-    add->add_flag("--yes", all.add_volume.yes, only_shown);
-    add->callback(
-        [&all] { all.action = [&all] { return run_volume_add(all.options, all.add_volume); }; });
-
-    describe_growth(volume->add_subcommand("grow", "Make a disk larger while its VMs run"), all);
-
-    auto* remove = volume->add_subcommand("remove", "Remove a disk that no VM uses; its data stay");
-    add_removal(remove, all.remove_volume, only_planned);
-    remove->add_flag("--delete-data", all.remove_volume.delete_data,
-                     "Delete its logical volumes, too");
-    remove->callback([&all] {
-        all.action = [&all] { return run_volume_remove(all.options, all.remove_volume); };
-    });
-}
-
-void describe_vms(CLI::App& app, Arguments& all) {
-    auto* vm = app.add_subcommand("vm", "Add or remove a VM");
-    vm->require_subcommand(1);
-    auto* add = vm->add_subcommand("add", "Add a VM; its home is that of its LUN");
-    site::VmWish& wish = all.add_vm.wish;
-    add->add_option("NAME", wish.name, "Its name")->required();
-    auto* config =
-        add->add_option("--config", wish.config, "Its domain XML; it is copied to every host");
-    add->add_option("--like", all.add_vm.like, "Make its domain XML from that of this VM")
-        ->excludes(config);
-    add->add_option("--memory-mib", all.add_vm.memory_mib, "With --like: its memory")
-        ->check(CLI::Range(std::int64_t{1}, std::int64_t{1} << 40))
-        ->excludes(config);
-    add->add_option("--cpus", all.add_vm.cpus, "With --like: its CPUs")
-        ->check(CLI::Range(std::int64_t{1}, std::int64_t{65536}))
-        ->excludes(config);
-    add->add_option("--image", all.add_vm.image,
-                    "Disk image to copy to the LUN first, in any format that qemu reads");
-    add->add_option("--lun", wish.luns, "LUN or LUN/VOLUME of its disks; may be repeated")
-        ->required()
-        ->allow_extra_args(false);
-    add->add_flag("--yes", all.add_vm.yes, only_shown);
-    add->callback([&all] { all.action = [&all] { return run_vm_add(all.options, all.add_vm); }; });
-
-    auto* remove = vm->add_subcommand("remove", "Shut a VM down and remove it; its disks stay");
-    add_removal(remove, all.remove_vm, only_planned);
-    remove->callback(
-        [&all] { all.action = [&all] { return run_vm_remove(all.options, all.remove_vm); }; });
 }
 
 void describe_cluster_commands(CLI::App& app, Arguments& all) {
@@ -382,40 +207,6 @@ void describe_names(CLI::App& app, Arguments& all) {
         ->check(CLI::IsMember({"site", "node", "storage", "lun", "volume", "vm"}));
     names->callback(
         [&all] { all.action = [&all] { return run_names(all.options, all.names_kind); }; });
-}
-
-void describe_nodes(CLI::App& app, Arguments& all) {
-    auto* node = app.add_subcommand("node", "Add, replace or remove nodes");
-    node->require_subcommand(1);
-    auto* add = node->add_subcommand("add", "Add machines that have the packages to the cluster");
-    add->add_option("NODE", all.add_nodes.nodes,
-                    "NAME like=NODE addr=ADDRESS... outlet=PDU:OUTLET... [bmc=ADDRESS] "
-                    "[memory_mib=N] [cpus=N] [remote=true], for each")
-        ->required();
-    add->add_flag("--yes", all.add_nodes.yes, only_shown);
-    add->callback(
-        [&all] { all.action = [&all] { return run_node_add(all.options, all.add_nodes); }; });
-
-    auto* replace = node->add_subcommand("replace", "Put a new machine in the place of a node");
-    replace->add_option("NAME", all.replaced_node, "The node's name")->required();
-    add_use_disk(replace, all.deploy.use_disks);
-    replace->add_flag("--yes", all.deploy.yes, only_shown);
-    replace->callback([&all] {
-        all.action = [&all] {
-            return run_node_replace(all.options, all.replaced_node, all.deploy);
-        };
-    });
-
-    auto* remove =
-        node->add_subcommand("remove", "Empty nodes, and remove them from the cluster for good");
-    remove->add_option("NAME", all.remove_nodes.names, "Their names")->required();
-    remove->add_option("--confirm", all.remove_nodes.again, "The same names again")
-        ->required()
-        ->delimiter(',')
-        ->allow_extra_args(false);
-    remove->add_flag("--yes", all.remove_nodes.yes, only_planned);
-    remove->callback(
-        [&all] { all.action = [&all] { return run_node_remove(all.options, all.remove_nodes); }; });
 }
 
 } // namespace

@@ -4,6 +4,7 @@
 #include "cli/command.hpp"
 #include "cli/commands.hpp"
 #include "cli/disks/commands.hpp"
+#include "cli/vm/commands.hpp"
 
 #include <CLI/CLI.hpp>
 #include <functional>

@@ -3,6 +3,7 @@
 #include "cli/edited_topology.hpp"
 #include "cli/names.hpp"
 #include "cli/removal.hpp"
+#include "cli/vm/commands.hpp"
 
 #include <twinsite/base/file.hpp>
 #include <twinsite/base/text.hpp>

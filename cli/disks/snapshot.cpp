@@ -3,6 +3,7 @@
 #include "cli/disks/storage.hpp"
 #include "cli/edited_topology.hpp"
 #include "cli/output.hpp"
+#include "cli/vm/commands.hpp"
 
 #include <twinsite/base/table.hpp>
 #include <twinsite/base/text.hpp>
