@@ -3,6 +3,8 @@
 
 #include <twinsite/site/check.hpp>
 
+#include <nlohmann/json.hpp>
+
 namespace twinsite::cli {
 
 Exit run_plan(const Options& options) {

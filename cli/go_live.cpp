@@ -16,6 +16,7 @@
 #include <fmt/format.h>
 
 #include <ctime>
+#include <nlohmann/json.hpp>
 #include <optional>
 
 namespace twinsite::cli {

@@ -9,6 +9,7 @@
 #include <fmt/format.h>
 
 #include <map>
+#include <nlohmann/json.hpp>
 
 namespace twinsite::cli {
 

@@ -9,6 +9,7 @@
 #include <fmt/format.h>
 
 #include <array>
+#include <nlohmann/json.hpp>
 
 namespace twinsite::cli {
 

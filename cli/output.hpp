@@ -7,7 +7,7 @@
 #include <twinsite/site/finding.hpp>
 #include <twinsite/site/state.hpp>
 
-#include <nlohmann/json.hpp>
+#include <nlohmann/json_fwd.hpp>
 #include <string>
 #include <vector>
 

@@ -16,6 +16,7 @@
 #include <fmt/format.h>
 
 #include <cstdio>
+#include <nlohmann/json.hpp>
 
 namespace twinsite::cli {
 
@@ -278,6 +279,11 @@ Exit carry_out(const Options& options, cluster::Configuration& live, const Predi
         print_json(document);
     }
     return Exit::fine;
+}
+
+Exit carry_out(const Options& options, cluster::Configuration& live, const Prediction& prediction,
+               const Consent& consent) {
+    return carry_out(options, live, prediction, consent, Json::object());
 }
 
 } // namespace twinsite::cli

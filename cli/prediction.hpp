@@ -63,6 +63,8 @@ Status await_settled(cluster::Configuration& live, const Consent& consent);
 
 /// All of these in their order, with one JSON document at the end that begins with DOCUMENT.
 Exit carry_out(const Options& options, cluster::Configuration& live, const Prediction& prediction,
-               const Consent& consent, Json document = Json::object());
+               const Consent& consent, Json document);
+Exit carry_out(const Options& options, cluster::Configuration& live, const Prediction& prediction,
+               const Consent& consent);
 
 } // namespace twinsite::cli
