@@ -16,6 +16,7 @@ import urllib.request
 from dataclasses import dataclass
 from pathlib import Path
 
+from .cache import locked
 from .layout import CACHE, LabError
 from .mirror import mirror
 
@@ -26,6 +27,7 @@ PACKAGES = {
     "pool/main/g/glibc/libc6_2.43-7_amd64.deb":
         "5c71715c51103beb4fbba9fe9f8dff604af6610dfa71c70bff342f54a7860803",
 }  # fmt: skip
+LAYOUT = 1  # increment when fetch() unpacks them differently
 SUITE = "forky"  # they are from there
 KEYRING = "/usr/share/keyrings/debian-archive-keyring.gpg"
 # Where they still are when the mirror has newer ones.
@@ -64,7 +66,7 @@ def environment(folder):
 
 
 def key():
-    recipe = [*PACKAGES.values(), Path(__file__).read_text()]
+    recipe = [*PACKAGES.values(), str(LAYOUT)]
     return hashlib.sha256("\n".join(recipe).encode()).hexdigest()[:12]
 
 
@@ -72,7 +74,9 @@ def ensure():
     """Returns the kernel, fetching it when this recipe's is not in the cache."""
     folder = CACHE / f"kernel-{key()}"
     if not folder.exists():
-        fetch(folder)
+        with locked(folder.name):
+            if not folder.exists():
+                fetch(folder)
     return Kernel(folder)
 
 

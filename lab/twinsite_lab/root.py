@@ -7,6 +7,7 @@ import subprocess
 import sys
 from pathlib import Path
 
+from .cache import locked
 from .layout import CACHE, LabError
 from .mirror import apt_options, mirror
 
@@ -78,11 +79,16 @@ def ensure(suite=None):
     suite = suite or machine_suite()
     root = CACHE / f"root-{key(suite)}"
     if not root.exists():
-        build(root, suite)
+        with locked(root.name):
+            if not root.exists():
+                build(root, suite)
     link = CACHE / "root"
     if suite == machine_suite() and (not link.is_symlink() or os.readlink(link) != root.name):
-        link.unlink(missing_ok=True)
-        link.symlink_to(root.name)
+        with locked(link.name):  # replaced atomically: running tests follow it
+            new = link.with_suffix(".part")
+            new.unlink(missing_ok=True)
+            new.symlink_to(root.name)
+            new.replace(link)
     return root
 
 

@@ -1,0 +1,38 @@
+"""Locking for the cache directory, which all checkouts on a machine share."""
+
+import fcntl
+import sys
+import time
+from collections.abc import Iterator
+from contextlib import contextmanager
+from typing import TextIO
+
+from .layout import CACHE, LabError
+
+TIMEOUT = 3600.0  # seconds; longer than any entry is allowed to take to build
+
+
+def try_lock(file: TextIO) -> bool:
+    try:
+        fcntl.flock(file, fcntl.LOCK_EX | fcntl.LOCK_NB)
+    except BlockingIOError:
+        return False
+    return True
+
+
+@contextmanager
+def locked(name: str) -> Iterator[None]:
+    """Holds an exclusive lock on the cache entry NAME. Not reentrant; released if the process dies.
+
+    Check for the entry inside the block: another process may have created it during the wait.
+    """
+    CACHE.mkdir(parents=True, exist_ok=True)
+    deadline = time.monotonic() + TIMEOUT
+    with open(CACHE / f"{name}.lock", "a") as file:
+        if not try_lock(file):
+            print(f"lab: waiting for another process to create {CACHE / name}", file=sys.stderr, flush=True)
+        while not try_lock(file):
+            if time.monotonic() >= deadline:
+                raise LabError(f"timed out after {TIMEOUT:.0f} s waiting for the lock {file.name}")
+            time.sleep(0.2)
+        yield
