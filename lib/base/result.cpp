@@ -32,7 +32,7 @@ std::string_view to_string(ErrorKind kind) {
 }
 
 Error Error::in(std::string_view context) const {
-    return {kind, fmt::format("{}: {}", context, message)};
+    return {kind, fmt::format("{}: {}", context, message), error_number};
 }
 
 namespace {
@@ -69,7 +69,7 @@ ErrorKind kind_of_errno(int number) {
 
 Error error_from_errno(int number, std::string_view what) {
     return {kind_of_errno(number),
-            fmt::format("{}: {}", what, std::generic_category().message(number))};
+            fmt::format("{}: {}", what, std::generic_category().message(number)), number};
 }
 
 } // namespace twinsite
