@@ -79,7 +79,7 @@ const std::map<std::string_view, Names> c_libraries{
     {"netlink/", {"lib/network"}},
     {"net-snmp/", {"lib/power"}},
     {"curl/", {"lib/http"}},
-    {"gnutls/", {"lib/backup"}},
+    {"gnutls/", {"lib/backup", "lib/deploy"}},
     {"uuid/", {"lib/target"}},
     {"slirp/", {"lab/wires"}},
     {"CLI/", {"cli"}},
