@@ -12,6 +12,7 @@ if(TWINSITE_INSTALL_LAB)
   install(PROGRAMS lab node-cost node-run outlet-changed DESTINATION ${lab_folder})
   install(DIRECTORY config guest node twinsite_lab DESTINATION ${lab_folder} USE_SOURCE_PERMISSIONS
           PATTERN __pycache__ EXCLUDE)
+  install(FILES ${PROJECT_SOURCE_DIR}/docs/admin/quick-start.md DESTINATION ${lab_folder}) # its commands are run
   file(CREATE_LINK ../share/twinsite-lab/lab ${CMAKE_CURRENT_BINARY_DIR}/twinsite-lab SYMBOLIC)
   install(FILES ${CMAKE_CURRENT_BINARY_DIR}/twinsite-lab DESTINATION ${CMAKE_INSTALL_BINDIR})
 else()

@@ -125,6 +125,9 @@ RoundResult play_round(Stage& stage, const std::vector<Fault>& faults, Milliseco
         for (std::string& missing : missing_on_disks(stage)) {
             result.findings.push_back({Finding::Kind::disk, std::move(missing)});
         }
+        if (const auto single = stage.lab().order({"instances"}, timeout); !single) {
+            result.findings.push_back({Finding::Kind::twice, single.error().message});
+        }
     }
     judge_guests(stage, began, result);
     result.notes = player.notes();

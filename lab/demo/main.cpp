@@ -6,11 +6,14 @@
 #include <twinsite/base/file.hpp>
 
 #include <fmt/format.h>
+#include <unistd.h>
 
 #include <CLI/CLI.hpp>
 #include <algorithm>
+#include <cerrno>
 #include <csignal>
 #include <cstdio>
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -25,6 +28,7 @@ struct Options {
     std::string suite;
     std::string policy = "keep-home";
     bool attach = false;
+    bool real_guest = false;
 };
 
 void tell(const EventResult& result) {
@@ -56,6 +60,25 @@ bool bring_up(LabControl& lab, const Options& options) {
     const auto up = lab.up(words);
     fmt::print("{}", up ? *up : up.error().message + "\n");
     return up.has_value();
+}
+
+/// Replaces this process with the lab's quick start scenario.
+int run_quick_start(const Options& options) {
+    std::vector<std::string> words{TWINSITE_LAB_FOLDER "/lab", "quick-start"};
+    const std::map<std::string, std::string> values{{"--build", TWINSITE_BUILD_FOLDER},
+                                                    {"--json", options.json_file},
+                                                    {"--logs", options.logs},
+                                                    {"--suite", options.suite}};
+    for (const auto& [option, value] : values) {
+        if (!value.empty()) {
+            words.push_back(option + "=" + value);
+        }
+    }
+    std::vector<char*> argv(words.size() + 1);
+    std::ranges::transform(words, argv.begin(), [](std::string& word) { return word.data(); });
+    ::execv(argv.front(), argv.data());
+    fmt::print(stderr, "demo: {}\n", error_from_errno(errno, words.front()).message);
+    return 2;
 }
 
 int play(const Options& options) {
@@ -113,9 +136,13 @@ int main(int argc, char** argv) {
                    "arbitrated: what only that isolation policy can; else the usual events")
         ->check(CLI::IsMember({"keep-home", "arbitrated"}));
     app.add_flag("--attach", options.attach, "Play on the lab that is up, and leave it up");
+    app.add_flag("--real-guest", options.real_guest,
+                 "Run the quick start on stock hosts, with a Debian guest and PostgreSQL")
+        ->excludes("--events", "--policy", "--attach");
     try {
         app.parse(argc, argv);
-        return twinsite::lab::play(options);
+        return options.real_guest ? twinsite::lab::run_quick_start(options)
+                                  : twinsite::lab::play(options);
     } catch (const CLI::ParseError& error) {
         return app.exit(error) == 0 ? 0 : 2;
     } catch (const std::exception& bug) {

@@ -186,6 +186,9 @@ EventResult perform(const Event& event, Stage& stage) {
         const auto harm = harm_done(guest, report);
         result.failures.insert(result.failures.end(), harm.begin(), harm.end());
     }
+    if (const auto single = stage.lab().order({"instances"}, seconds(300)); !single) {
+        result.failures.push_back(single.error().message);
+    }
     return result;
 }
 

@@ -11,12 +11,14 @@ import time
 from pathlib import Path
 from xml.etree import ElementTree
 
-from . import bmc, files, keeper, machine, network, pdu, power, programs, remote, root, witness
+from . import bmc, files, instances, keeper, machine, network, pdu, power, programs, remote, root, witness
 from . import node as nodes
-from .layout import CACHE, COMMAND, INSTALLED, NETWORKS, NODE_MIB, SOURCE, STATE, LabError, Layout, current
+from .layout import CACHE, COMMAND, INSTALLED, NETWORKS, NODE_MIB, SOURCE, STATE, STOCK, LabError, Layout, current
+from .quick_start import image, scenario
 from .real_guest import RealGuests
 
 LAB_MIB = 4096  # four nodes, or two compilers
+QUICK_START_MIB = 6144
 SLOW_BOOT = 30  # seconds from power on; 5 to 15 are usual
 
 USAGE = """\
@@ -87,6 +89,7 @@ def check(arguments):
 
 def up(arguments):
     began = time.monotonic()
+    arguments.systemd |= arguments.stock
     arguments.empty |= arguments.systemd
     twinsite = programs.program(arguments.build, "twinsite")
     suite = arguments.suite or root.machine_suite()
@@ -99,6 +102,8 @@ def up(arguments):
     (STATE / "pids" / "up").write_text(f"{os.getpid()}\n")
     keeper.start(arguments.owner, arguments.seconds, SOURCE / "lab")
     lay_out_topology(arguments)
+    if arguments.stock:
+        STOCK.touch()
     if arguments.node_mib:
         NODE_MIB.write_text(f"{arguments.node_mib}\n")
     layout = current()
@@ -137,6 +142,20 @@ def up(arguments):
         print(remote.call(first, "twinsite", "apply", "--yes", timeout=60).stdout, end="", flush=True)
         wait_until_settled(first, arguments.settle or max(180, 30 * len(layout.luns), 30 * len(layout.nodes)))
     say(f"up after {time.monotonic() - began:.0f} s; it ends by itself in {arguments.seconds // 60} minutes")
+
+
+def quick_start(arguments: argparse.Namespace) -> None:
+    machine.require(QUICK_START_MIB, QUICK_START_MIB)
+    guest = image.ensure()
+    hosts = parser().parse_args(["up", "--stock", "--topology", str(SOURCE / "config" / "stock-hosts.json")])
+    hosts.build, hosts.packages, hosts.suite = arguments.build, arguments.packages, arguments.suite
+    hosts.owner = 0 if arguments.keep else os.getpid()
+    try:
+        up(hosts)
+        scenario.run(guest, arguments.logs, arguments.json)
+    finally:
+        if not arguments.keep:
+            down()
 
 
 def lay_out_topology(arguments):
@@ -360,9 +379,18 @@ def parser():
                          help="machines with packages and empty disks, for `twinsite deploy` on the first")
     command.add_argument("--systemd", action="store_true",
                          help="like --empty, but they boot with systemd and run what Debian's packages enable")
+    command.add_argument("--stock", action="store_true",
+                         help="like --systemd, with Debian's libvirt settings, a bridge and no topology, for `twinsite init`")
     command.add_argument("--owner", type=int, default=0, help="end the lab when this process ends")
     command.add_argument("--for", dest="seconds", type=int, default=4 * 3600, help="end the lab after so many seconds")
     command.add_argument("--settle", type=int, help="seconds to wait for the resources: 30 for each LUN or node, 180 at least")
+    command = add("quick-start", quick_start, "run the quick start on stock hosts, with a PostgreSQL guest")
+    add_programs(command)
+    command.add_argument("--suite", default=os.environ.get("TWINSITE_SUITE"), help="Debian release of the nodes, as for up")
+    command.add_argument("--json", type=Path, help="write the results to this file")
+    command.add_argument("--logs", type=Path, default=CACHE / "failed-quick-start", help="directory for the logs of a failed run")
+    command.add_argument("--keep", action="store_true", help="leave the lab running afterwards")
+    add("instances", lambda arguments: instances.require_single(current()), "fail if a guest has more than one qemu process")
     command = add("check", check, "whether a lab can come up here")
     command.add_argument("--memory-mib", type=int, default=LAB_MIB)
     command.add_argument("--disk-mib", type=int, default=0)

@@ -6,12 +6,14 @@ import uuid
 
 from . import addresses, bmc, real_guest, root, witness
 from . import pdu as pdus
-from .layout import CACHE, GUEST_OFFSET, OWN_DISK, SOURCE, STATE, LabError, device_of
+from .cache import locked
+from .layout import CACHE, GUEST_OFFSET, OWN_DISK, POOL_DISK, SOURCE, STATE, STOCK, LabError, device_of
 from .node import own_disk
 from .process import run
 
 SMALL_GUEST_MIB = 16
 OWN_DISK_MIB = 1024  # sparse
+POOL_DISK_MIB = 8192  # sparse
 # Nobody may rely on equal or whole-hour offsets: one east of UTC, one far east, one west, and UTC.
 TIME_ZONES = ("Europe/Berlin", "Asia/Kolkata", "America/St_Johns", "UTC")
 NAMES = uuid.UUID("4b4c8f0a-6f0c-4a1e-9c55-77e1ab000000")
@@ -34,12 +36,13 @@ def guests_on(layout, volume):
 def new_mirror(size_mib):
     """A file that is one half of a new mirror of this size, made once by DRBD's own tools and cached."""
     made = CACHE / f"mirror-{size_mib}-{root.key()}.img"
-    if not made.exists():
-        part = made.with_suffix(".part")
-        part.unlink(missing_ok=True)
-        run(SOURCE / "node-run", "--disk", size_mib, "--share", CACHE, "--", "sh", "/lab/source/new-mirror",
-            f"/lab/share/{part.name}", timeout=120)  # fmt: skip
-        part.rename(made)
+    with locked(made.name):
+        if not made.exists():
+            part = made.with_suffix(".part")
+            part.unlink(missing_ok=True)
+            run(SOURCE / "node-run", "--disk", size_mib, "--share", CACHE, "--", "sh", "/lab/source/new-mirror",
+                f"/lab/share/{part.name}", timeout=120)  # fmt: skip
+            part.rename(made)
     return made
 
 
@@ -54,6 +57,9 @@ def make_disks(layout, empty, real=None):
     image = guest_image()
     guest_image("journal", "--defsym", "JOURNAL=1")
     (STATE / "disks").mkdir(parents=True, exist_ok=True)
+    for node in layout.nodes.values():
+        if POOL_DISK in node.disks:
+            make_empty(STATE / "disks" / f"{node.name}-{POOL_DISK}.img", POOL_DISK_MIB * 1024 * 1024)
     for name, volume in layout.volumes.items():
         for node in volume.nodes:
             path = STATE / "disks" / f"{node}-{volume.name}.img"
@@ -127,6 +133,9 @@ def lay_out_etc(layout, twinsite, empty, real=None):
     if empty:
         etc = STATE / "admin" / "etc"
         write(STATE / "admin" / "node", next(iter(layout.members)))
+    if STOCK.exists():
+        etc.mkdir()
+        return
     write(etc / "twinsite" / "topology.json", layout.path.read_text())
     for name, pdu in layout.topology.get("pdus", {}).items():
         write(etc / "twinsite" / f"{name}.secret", pdus.secret_of(name, pdu) + "\n", 0o600)

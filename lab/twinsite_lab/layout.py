@@ -20,7 +20,11 @@ GUEST_OFFSET = 1024 * 1024  # of the first guest's slice in a LUN, and their dis
 SNMP = 161
 NODE_MIB = STATE / "node-mib"  # there when the topology's memory is only for placing VMs
 NETWORKS = ("cluster", "storage")  # those that faults touch
-ALL_NETWORKS = ("management", *NETWORKS)
+ALL_NETWORKS = ("management", *NETWORKS, "guests")
+CLIENT_ADDRESS = "192.0.2.1"  # the lab's side of the guests' network
+GUEST_ADDRESS = "192.0.2.10"  # of the Debian guest
+STOCK = STATE / "stock"  # exists if the nodes keep Debian's settings and have no twinsite configuration
+POOL_DISK = "pool"
 OWN_DISK = 15  # the last of the sixteen disks that user-mode Linux has; the LUNs' come from 0 on
 
 
@@ -120,6 +124,9 @@ class Layout:
                 elif device != expected:
                     raise LabError(f"{self.path}: {name} on {node} must be {expected} in the lab, not {device}")
                 disks.append(volume.name)
+        for name, node in self.nodes.items():
+            if "pool" in self.topology["nodes"][name] and not self.luns:
+                node.disks.append(POOL_DISK)
 
     def node(self, name):
         try:

@@ -7,10 +7,11 @@ import socket
 import subprocess
 import time
 
-from .layout import ALL_NETWORKS, MACHINE_ADDRESS, NETWORKS, STATE, LabError
+from .layout import ALL_NETWORKS, CLIENT_ADDRESS, GUEST_ADDRESS, MACHINE_ADDRESS, NETWORKS, STATE, LabError
 
 FOLDER = STATE / "wires"
 SSH = 22
+POSTGRESQL = 5432
 
 
 def port_name(station, network):
@@ -47,15 +48,18 @@ def plan(layout, stations):
                       "device": device})  # fmt: skip
     for name, (mac, sites) in stations.items():
         ports.append({"name": port_name(name, "cluster"), "network": "cluster", "sites": sites, "mac": mac})
-    forward = [
-        {"loopback_port": port, "node": node.management, "port": SSH}
-        for node, port in zip(layout.nodes.values(), free_ports(len(layout.nodes), socket.SOCK_STREAM))
-    ]
-    # libslirp's own address is made of its IP address.
-    gateway = "52:55:" + ":".join(f"{int(part):02x}" for part in MACHINE_ADDRESS.split("."))
-    ports.append({"name": "gateway", "network": "management", "sites": [first], "mac": gateway,
-                  "gateway": {"address": MACHINE_ADDRESS, "forward": forward}})  # fmt: skip
+    database, *logins = free_ports(1 + len(layout.nodes), socket.SOCK_STREAM)
+    forward = [{"loopback_port": port, "node": node.management, "port": SSH} for node, port in zip(layout.nodes.values(), logins)]
+    ports.append(gateway_port("gateway", "management", [first], MACHINE_ADDRESS, forward))
+    forward = [{"loopback_port": database, "node": GUEST_ADDRESS, "port": POSTGRESQL}]
+    ports.append(gateway_port("clients", "guests", layout.sites, CLIENT_ADDRESS, forward))
     return {"ports": ports}
+
+
+def gateway_port(name: str, network: str, sites: list[str], address: str, forward: list[dict]) -> dict:
+    # libslirp's own address is made of its IP address.
+    mac = "52:55:" + ":".join(f"{int(part):02x}" for part in address.split("."))
+    return {"name": name, "network": network, "sites": sites, "mac": mac, "gateway": {"address": address, "forward": forward}}
 
 
 def build(layout, program, stations):
@@ -115,6 +119,11 @@ def ssh_port(node):
     """Where this machine reaches the node."""
     gateway = next(port["gateway"] for port in planned() if "gateway" in port)
     return next(each["loopback_port"] for each in gateway["forward"] if each["node"] == node.management)
+
+
+def database_port() -> int:
+    """The loopback port that leads to PostgreSQL in the Debian guest."""
+    return next(port["gateway"]["forward"][0]["loopback_port"] for port in planned() if port["name"] == "clients")
 
 
 def snmp_port(pdu):

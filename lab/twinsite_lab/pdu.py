@@ -5,6 +5,7 @@ import os
 import signal
 import subprocess
 import time
+from pathlib import Path
 
 from . import network
 from .layout import SOURCE, STATE, LabError
@@ -14,7 +15,9 @@ WRITE_COMMUNITY = "lab-write"
 
 
 def secret_of(pdu, spec):
-    return f"lab-secret-of-{pdu}" if spec.get("snmp", {}).get("version", "3") == "3" else WRITE_COMMUNITY
+    """PDUs that name the same file have the same secret."""
+    snmp = spec.get("snmp", {})
+    return f"lab-secret-of-{Path(snmp.get('secret_file', pdu)).stem}" if snmp.get("version", "3") == "3" else WRITE_COMMUNITY
 
 
 def start(layout, simulator):

@@ -1,5 +1,7 @@
 #include "lab/wires/switch.hpp"
 
+#include <algorithm>
+
 namespace twinsite::wires {
 
 Station::Send Switch::sender(std::size_t port) {
@@ -14,11 +16,12 @@ void Switch::forward(std::size_t from, FrameView frame) {
     if (frame.size() < shortest_frame) {
         return;
     }
-    // Nobody has to be learned: every port has one address, and it is known.
+    // Each port has one known address. Any other belongs to a guest, which can be behind any port.
     const Mac to = destination_of(frame);
     const auto& ports = wiring_.ports();
+    const bool flood = is_for_all(to) || std::ranges::find(ports, to, &Port::mac) == ports.end();
     for (std::size_t i = 0; i < ports.size(); ++i) {
-        if ((is_for_all(to) || ports[i].mac == to) && wiring_.connects(ports[from], ports[i])) {
+        if ((flood || ports[i].mac == to) && wiring_.connects(ports[from], ports[i])) {
             stations_[i]->receive(frame);
         }
     }

@@ -3,4 +3,5 @@ twinsite_test(lab LABEL unit SOURCES acknowledged_writes_test.cpp recorder_test.
               LINK twinsite_lab_rehearsal twinsite_config twinsite_test_topologies twinsite_lab_wires)
 
 add_test(NAME unit.LabMachine COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/machine_test.py)
-set_tests_properties(unit.LabMachine PROPERTIES LABELS unit TIMEOUT 60)
+add_test(NAME unit.LabQuickStart COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/quick_start_test.py)
+set_tests_properties(unit.LabMachine unit.LabQuickStart PROPERTIES LABELS unit TIMEOUT 60)

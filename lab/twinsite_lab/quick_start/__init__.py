@@ -1,0 +1,1 @@
+"""Runs the quick start on stock hosts, with a PostgreSQL guest as the judge."""
