@@ -133,7 +133,7 @@ private:
                 if (!stage) {
                     return false;
                 }
-                fmt::print("  again with less: {}\n", to_text(faults));
+                fmt::print("  retrying with fewer faults: {}\n", to_text(faults));
                 std::fflush(stdout);
                 const auto result = play_round(**stage, faults, seconds(options_.timeout));
                 tell(result);
@@ -153,7 +153,7 @@ private:
             fmt::print("     {}\n", note);
         }
         fmt::print(
-            "     {:.0f} s, home {:.0f} s after the repair, longest pause of a VM {:.0f} s\n",
+            "     {:.0f} s, recovered {:.0f} s after the repair, longest pause of a VM {:.0f} s\n",
             result.seconds, result.home_after, result.longest_pause());
         for (const Finding& finding : result.findings) {
             fmt::print("     FAILED, {}: {}\n", name_of(finding.kind), finding.text);
@@ -194,27 +194,27 @@ int play(Options options) {
 int main(int argc, char** argv) {
     twinsite::lab::Options options;
     options.logs = (std::filesystem::path(options.build) / "campaign-logs").string();
-    CLI::App app("Random faults on real nodes, then everything repaired and home without a hand; "
-                 "judged by what the guests acknowledged.",
+    CLI::App app("Injects and repairs random faults. The cluster must recover automatically and "
+                 "keep every acknowledged write.",
                  TWINSITE_LAB_COMMAND " campaign");
-    app.add_option("--seed", options.seed, "The same seed plays the same faults");
-    app.add_option("--faults", options.faults, "End after so many (default 30)");
-    app.add_option("--minutes", options.minutes, "End after so long");
+    app.add_option("--seed", options.seed, "The same seed produces the same faults");
+    app.add_option("--faults", options.faults, "Stop after this many faults (default: 30)");
+    app.add_option("--minutes", options.minutes, "Stop after this many minutes");
     app.add_option("--policy", options.policy, "Isolation policy")
         ->check(CLI::IsMember({"keep-home", "majority", "arbitrated"}));
     app.add_option("--round", options.round, "Only this round of the seed");
     app.add_option("--play", options.play,
                    "These faults: \"power-cut rz1-a 0+10, link-cut sites 3+20\"");
-    app.add_option("--timeout", options.timeout, "Seconds to come home after the repair");
+    app.add_option("--timeout", options.timeout, "Seconds allowed for recovery after the repair");
     app.add_option("--shrink", options.shrink,
-                   "Play a failing round again with less, at most so many times");
+                   "Repeat a failed round with fewer faults, at most this many times");
     app.add_option("--topology", options.topology, "A file of lab/config");
-    app.add_option("--build", options.build, "The build tree whose programs are tried");
-    app.add_option("--json", options.json_file, "Write the result there, after each round");
-    app.add_option("--logs", options.logs, "Keep the nodes' logs of failing rounds there");
+    app.add_option("--build", options.build, "The build tree whose programs are tested");
+    app.add_option("--json", options.json_file, "Write the results to this file after each round");
+    app.add_option("--logs", options.logs, "Directory for the logs of failed rounds");
     app.add_option("--keep-pause", options.keep_pause,
-                   "Keep the logs, too, when a VM stood still for more seconds");
-    app.add_flag("--attach", options.attach, "Play on the lab that is up, and leave it up");
+                   "Also keep the logs if a VM paused for more than this many seconds");
+    app.add_flag("--attach", options.attach, "Use the running lab and leave it running");
     try {
         app.parse(argc, argv);
         return twinsite::lab::play(options);

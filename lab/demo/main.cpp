@@ -48,7 +48,7 @@ void tell(const EventResult& result) {
 }
 
 bool bring_up(LabControl& lab, const Options& options) {
-    fmt::print("bringing the lab up: four nodes, two sites, each node its own kernel\n");
+    fmt::print("Starting the lab: four nodes in two sites, each with its own kernel\n");
     std::fflush(stdout);
     std::vector<std::string> words{"--for", "3600"};
     if (!options.suite.empty()) {
@@ -107,7 +107,8 @@ int play(const Options& options) {
         }
     }
     const std::string home = stage.missing_at_home(stage.observer({}));
-    fmt::print("\n{}\n{}\n", table(results), home.empty() ? "Everything is at home." : home);
+    fmt::print("\n{}\n{}\n", table(results),
+               home.empty() ? "All LUNs and VMs are in their home sites." : home);
     if (!options.json_file.empty()) {
         const auto written = replace_file(options.json_file, json(results));
         if (!written) {
@@ -126,16 +127,17 @@ int play(const Options& options) {
 
 int main(int argc, char** argv) {
     twinsite::lab::Options options;
-    CLI::App app("Plays the events that twinsite is made for, on real nodes, and measures them.",
+    CLI::App app("Simulates failures on a four-node cluster and measures the recovery.",
                  TWINSITE_LAB_COMMAND " demo");
-    app.add_option("--json", options.json_file, "Write the results there as JSON");
-    app.add_option("--events", options.events, "Only these, e.g. abc");
-    app.add_option("--logs", options.logs, "Keep the nodes' logs of failed events there");
-    app.add_option("--suite", options.suite, "The nodes' Debian; this machine's when left out");
+    app.add_option("--json", options.json_file, "Write the results to this JSON file");
+    app.add_option("--events", options.events, "Run only these events, for example abc");
+    app.add_option("--logs", options.logs, "Directory for the logs of failed events");
+    app.add_option("--suite", options.suite,
+                   "Debian release of the nodes (default: that of this machine)");
     app.add_option("--policy", options.policy,
-                   "arbitrated: what only that isolation policy can; else the usual events")
+                   "Isolation policy; arbitrated runs partitions and site failures")
         ->check(CLI::IsMember({"keep-home", "arbitrated"}));
-    app.add_flag("--attach", options.attach, "Play on the lab that is up, and leave it up");
+    app.add_flag("--attach", options.attach, "Use the running lab and leave it running");
     app.add_flag("--real-guest", options.real_guest,
                  "Run the quick start on stock hosts, with a Debian guest and PostgreSQL")
         ->excludes("--events", "--policy", "--attach");

@@ -36,7 +36,7 @@ std::string site_of(const site::Topology& topology, const std::string& name) {
 
 /// What nobody saw agrees with no prediction.
 void mark_unknown(Comparison& row, const std::string& silent_node) {
-    row.happened = fmt::format("unknown: {} does not answer", silent_node);
+    row.happened = fmt::format("unknown: {} is unreachable", silent_node);
     row.match = Match::different;
 }
 

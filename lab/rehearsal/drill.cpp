@@ -181,7 +181,7 @@ private:
                          changed + (agrees ? steady : known + final_after + to_boot_));
             return stage_.now() >= due ? "" : "it keeps changing";
         });
-        script_.must(settled, "the cluster does not come to rest");
+        script_.must(settled, "the cluster does not settle");
         for (Comparison& row : rows) {
             if (!incident_.predictable) {
                 row.predicted = "no prediction";
@@ -244,11 +244,11 @@ private:
                                      const auto view = stage_.lab().cluster(node);
                                      return view && view->all_online() ? "" : "some are missing";
                                  }),
-                     "the nodes do not come back");
+                     "the nodes do not rejoin");
         script_.run(node, command, to_come_home);
         if (automatic) {
-            event_.remarks.emplace_back("Your failback is not automatic. The rehearsal did not "
-                                        "wait for it, and sent everything home after the repair.");
+            event_.remarks.emplace_back("Failback is not automatic in this topology, so the "
+                                        "rehearsal triggered it after the repair.");
         }
     }
 
@@ -257,7 +257,7 @@ private:
         const std::string& node = topology_.nodes.front().name;
         const Status home =
             stage_.wait(to_come_home + to_boot_, [&] { return stage_.missing_at_home(node); });
-        script_.must(home, "not at home after the repair");
+        script_.must(home, "no failback after the repair");
         event_.home_again = home.has_value();
         if (!home) {
             return;

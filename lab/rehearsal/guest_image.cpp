@@ -19,7 +19,7 @@ Status check_boot_sector(const std::filesystem::path& file) {
     return fail(ErrorKind::invalid_config,
                 fmt::format(fmt::runtime(sector.starts_with("QFI\xfb")
                                              ? "{0} is qcow2: qemu-img convert -O raw {0} guest.raw"
-                                             : "{0} is no raw disk image that a BIOS boots"),
+                                             : "{0} is not a BIOS-bootable raw disk image"),
                             file.string()));
 }
 

@@ -59,8 +59,8 @@ Result<Incident> incident_of(const site::Topology& topology,
 
 std::string Incident::title() const {
     static const std::map<std::string, std::string> phrases{
-        {"link", "the link between the sites is cut"},
-        {"witness", "the witness is out of reach"},
+        {"link", "the inter-site link fails"},
+        {"witness", "the witness is unreachable"},
         {"node", "{} loses power"},
         {"power", "{} loses power"},
         {"site", "the whole site {} loses power"},

@@ -102,7 +102,7 @@ void replace_bmc(Miniature& small, site::Node& node) {
         small.stand_ins.insert("There are no BMCs: hosts are fenced by their outlets at once.");
         return;
     }
-    small.stand_ins.insert("An outlet stands in for a BMC. Unlike a BMC it answers when its host "
+    small.stand_ins.insert("An outlet replaces each BMC. Unlike a BMC, it responds when its host "
                            "has lost power: see twinsite whatif --fail power:NODE.");
     const std::string name = "bmc-" + node.name;
     site::Pdu pdu{.name = name, .site = node.site, .address = {}};
@@ -155,14 +155,14 @@ void scale_luns(Miniature& small) {
     std::string nic; // the storage network is one wire
     for (site::Lun& lun : small.topology.luns) {
         if (lun.mirror.drbd != "8.4") {
-            small.stand_ins.insert("DRBD 8.4, over one path, stands in for DRBD 9.");
+            small.stand_ins.insert("DRBD 8.4 with one path replaces DRBD 9.");
         }
         lun.mirror.drbd = "8.4";
         lun.mirror.paths.clear();
         site::Target open;
         open.iqn = lun.target.iqn;
         if (lun.target != open || !lun.second_address.ip.empty()) {
-            small.stand_ins.insert("Targets are LIO's, have one address, and admit everybody.");
+            small.stand_ins.insert("Targets use LIO, have one address, and accept any initiator.");
         }
         lun.target = open;
         lun.second_address = {};
@@ -241,7 +241,7 @@ void allow_for_cpus(Miniature& small, unsigned cpus) {
     if (crowd > most_nodes_on_a_cpu && token_ms < crowd * token_ms_per_node) {
         token_ms = crowd * token_ms_per_node;
         small.stand_ins.insert(fmt::format("{} nodes share {} CPUs, so Corosync's token is {} ms: "
-                                           "failures are noticed later than with yours.",
+                                           "failures are detected later than on your cluster.",
                                            nodes, cpus, token_ms));
     }
 }
@@ -267,10 +267,9 @@ Result<Miniature> scale_down(const site::Topology& real, Isolation policy,
     small.stand_ins.insert(fmt::format(
         "Each host has {} MiB and each disk {} MiB{}; VMs are placed by the sizes in the file.",
         small.node_mib, disk_mib, image ? " beside its images" : ""));
-    small.stand_ins.insert(
-        fmt::format("Each {}VM is a tiny guest that counts on its disk. Real ones "
-                    "take longer to boot and to migrate.",
-                    image ? "other " : ""));
+    small.stand_ins.insert(fmt::format("Each {}VM is a tiny guest that writes on its disk. Real "
+                                       "ones take longer to boot and to migrate.",
+                                       image ? "other " : ""));
     return small;
 }
 

@@ -64,7 +64,8 @@ Result<Part> part_for(const RehearseOptions& options, const site::Topology& real
         part.incidents = TRY(parse_incidents(small, options.events.empty() ? usual : events));
     } else if (small.policy.failback != site::Failback::automatic) {
         small.policy.failback = site::Failback::automatic;
-        part.lab.stand_ins.insert("Failback is automatic: each round has to end at home.");
+        part.lab.stand_ins.insert(
+            "Failback is automatic: each round must end with all resources in their home sites.");
     }
     return part;
 }

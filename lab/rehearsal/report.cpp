@@ -162,8 +162,7 @@ std::string Report::verdict() const {
         }
     }
     return fmt::format(
-        "{}Events played: {}; needing an operator: {}; acknowledged writes lost: {}; "
-        "findings: {}.",
+        "{}Events run: {}; needing an operator: {}; acknowledged writes lost: {}; findings: {}.",
         unfinished.empty() ? "" : "Not finished: " + unfinished + ". ", events, by_hand, lost,
         findings);
 }

@@ -21,7 +21,7 @@ EventResult cut(Stage& stage) {
     script.must(
         stage.hold(seconds(90),
                    [&] { return stage.missing_counts(stage.plan().guest_names(), seconds(5)); }),
-        "all guests count during the cut");
+        "all guests write during the partition");
     script.must(script.lab().join(), "join");
     await_home(script, seconds(180));
     must_not_be_fenced(script, before);
@@ -41,18 +41,18 @@ EventResult host_dies_in_a_cut(Stage& stage) {
     script.must(
         stage.hold(seconds(20),
                    [&] { return stage.missing_counts(stage.plan().guest_names(), seconds(5)); }),
-        "all guests count before the host dies");
-    script.must(script.lab().power(victim, "off"), "pull the plug");
+        "all guests write before the host fails");
+    script.must(script.lab().power(victim, "off"), "power off");
     script.await(seconds(120), "its guests run on the other host of the site",
                  [&]() -> std::string {
                      for (const std::string& guest : lost) {
                          if (stage.heard_on(guest) == victim) {
-                             return fmt::format("{} was last heard on {}", guest, victim);
+                             return fmt::format("{} last wrote on {}", guest, victim);
                          }
                      }
                      return missing_in(stage, site, guests_of(stage.plan(), site));
                  });
-    script.must(script.lab().power(victim, "on"), "put the plug back");
+    script.must(script.lab().power(victim, "on"), "power on");
     script.must(script.lab().join(), "join");
     await_home(script, seconds(300));
     must_not_be_fenced(script, before, {victim});
@@ -103,7 +103,7 @@ EventResult site_dies_in_a_cut(Stage& stage) {
     script.must(
         stage.hold(seconds(20),
                    [&] { return stage.missing_counts(stage.plan().guest_names(), seconds(5)); }),
-        "all guests count before the site dies");
+        "all guests write before the site fails");
     power_all(script, victims, "off");
     const std::string observer = stage.observer(victims.front());
     const std::string living = stage.plan().site_of(observer);
@@ -116,7 +116,7 @@ EventResult site_dies_in_a_cut(Stage& stage) {
                                }
                                return "";
                            }),
-                "nobody takes over what lacks acknowledged writes");
+                "no copy that lacks acknowledged writes is promoted");
     script.accept_loss_of(lost);
     script.tell(
         script.run(observer, fmt::format("twinsite go-live {} --yes 2>&1", living), seconds(180)));
@@ -142,12 +142,15 @@ EventResult site_dies_with_its_pdus(Stage& stage) {
 
 const std::vector<Event>& arbitrated_events() {
     static const std::vector<Event> all{
-        {"a", "the sites lose each other: both go on with their own LUNs and VMs", cut},
-        {"b", "a host dies in a cut: its VM restarts in its own site", host_dies_in_a_cut},
-        {"c", "a whole site dies: the other takes it over by itself", site_dies},
-        {"d", "a whole site dies, and its PDUs with it: time proves that its hosts have ended",
+        {"a", "the inter-site link fails: each site continues with its own LUNs and VMs", cut},
+        {"b", "a host fails during a network partition: its VM restarts in its own site",
+         host_dies_in_a_cut},
+        {"c", "a site fails: the other site takes over automatically", site_dies},
+        {"d", "a site and its PDUs fail: the other site takes over after the self-fencing timeout",
          site_dies_with_its_pdus},
-        {"e", "a site dies in a cut: its last writes are only there, and an operator decides",
+        {"e",
+         "a site fails during a network partition: only it has the latest writes, so an operator "
+         "decides",
          site_dies_in_a_cut},
     };
     return all;

@@ -15,7 +15,7 @@ EventResult all_at_home(Stage& stage) {
     await_home(script, seconds(120));
     script.must(
         stage.hold(seconds(5), [&] { return stage.missing_counts(stage.plan().guest_names()); }),
-        "all guests count");
+        "all guests write");
     return script.done();
 }
 
@@ -24,14 +24,14 @@ EventResult host_loses_power(Stage& stage) {
     const std::string victim = node_of_first_site(stage.plan(), false);
     const std::string observer = stage.observer(victim);
     const auto victims = guests_on(script, victim);
-    script.must(script.lab().power(victim, "off"), "pull the plug");
+    script.must(script.lab().power(victim, "off"), "power off");
     await_fenced(script, victim, observer);
     script.await(
         seconds(120), "its guests run on the other host of the site", [&]() -> std::string {
             for (const std::string& guest : victims) {
                 const std::string node = stage.heard_on(guest);
                 if (node == victim || stage.plan().site_of(node) != stage.plan().site_of(victim)) {
-                    return fmt::format("{} was last heard on {}", guest, node);
+                    return fmt::format("{} last wrote on {}", guest, node);
                 }
             }
             return stage.missing_counts(stage.plan().guest_names());
@@ -43,7 +43,7 @@ EventResult host_loses_power(Stage& stage) {
 EventResult host_returns(Stage& stage) {
     Script script(stage);
     const std::string node = node_of_first_site(stage.plan(), false);
-    script.must(script.lab().power(node, "on"), "put the plug back");
+    script.must(script.lab().power(node, "on"), "power on");
     await_home(script, seconds(180));
     script.await(seconds(120), "a guest is back on " + node, [&]() -> std::string {
         for (const std::string& guest : stage.plan().guest_names()) {
@@ -51,7 +51,7 @@ EventResult host_returns(Stage& stage) {
                 return "";
             }
         }
-        return "no guest counts on " + node;
+        return "no guest writes on " + node;
     });
     await_settled(script, stage.observer({}));
     script.must_not_restart();
@@ -81,11 +81,11 @@ EventResult storage_loses_power(Stage& stage) {
     const std::string victim = node_of_first_site(stage.plan(), true);
     const std::string observer = stage.observer(victim);
     const auto victims = guests_on(script, victim);
-    script.must(script.lab().power(victim, "off"), "pull the plug");
+    script.must(script.lab().power(victim, "off"), "power off");
     await_fenced(script, victim, observer);
     script.await(seconds(120), "LUN, address and target on the other site",
                  [&] { return missing_failover(stage, victim, observer); });
-    script.await(seconds(120), "all guests count",
+    script.await(seconds(120), "all guests write",
                  [&] { return stage.missing_counts(stage.plan().guest_names()); });
     await_settled(script, observer);
     script.must_not_restart(victims);
@@ -95,7 +95,7 @@ EventResult storage_loses_power(Stage& stage) {
 EventResult storage_returns(Stage& stage) {
     Script script(stage);
     const std::string node = node_of_first_site(stage.plan(), true);
-    script.must(script.lab().power(node, "on"), "put the plug back");
+    script.must(script.lab().power(node, "on"), "power on");
     await_home(script, seconds(240));
     script.must_not_restart();
     return script.done();
@@ -111,7 +111,7 @@ EventResult planned_evacuation(Stage& stage) {
     script.await(seconds(120), node + " is empty", [&]() -> std::string {
         for (const std::string& guest : movers) {
             if (stage.heard_on(guest) == node) {
-                return guest + " still counts on " + node;
+                return guest + " still writes on " + node;
             }
         }
         return stage.missing_counts(stage.plan().guest_names());
@@ -122,7 +122,7 @@ EventResult planned_evacuation(Stage& stage) {
     script.await(seconds(120), "its guests are back", [&]() -> std::string {
         for (const std::string& guest : movers) {
             if (stage.heard_on(guest) != node) {
-                return guest + " counts on " + stage.heard_on(guest);
+                return guest + " writes on " + stage.heard_on(guest);
             }
         }
         return stage.missing_at_home(observer);
@@ -140,7 +140,7 @@ EventResult excavator(Stage& stage) {
     script.must(
         stage.hold(seconds(60),
                    [&] { return stage.missing_counts(stage.plan().guest_names(), seconds(5)); }),
-        "all guests count during the cut");
+        "all guests write during the partition");
     script.must(script.lab().join(), "join");
     await_home(script, seconds(120));
     must_not_be_fenced(script, before);
@@ -156,17 +156,20 @@ EventResult excavator(Stage& stage) {
 
 const std::vector<Event>& events() {
     static const std::vector<Event> all{
-        {"a", "all at home", all_at_home},
+        {"a", "normal operation: all LUNs and VMs run in their home sites", all_at_home},
         {"b",
          "a compute host loses power: fenced through the PDU, its VM restarts in the same site",
          host_loses_power},
         {"c", "the host returns, and its VM comes back by live migration", host_returns},
         {"d",
-         "a storage node loses power: its LUN is promoted on the other site, VMs keep counting",
+         "a storage node loses power: its LUN is promoted in the other site, and VMs on other "
+         "hosts keep running",
          storage_loses_power},
-        {"e", "the storage node returns: resync, then LUN and VMs go home", storage_returns},
+        {"e",
+         "the storage node returns: the mirror resynchronizes, then the LUN and its VMs fail back",
+         storage_returns},
         {"f", "planned evacuation of a host by live migration, and back", planned_evacuation},
-        {"g", "the excavator: the sites lose each other for a minute", excavator},
+        {"g", "the inter-site link fails for one minute", excavator},
     };
     return all;
 }

@@ -64,7 +64,7 @@ std::string missing_in(Stage& stage, const std::string& site,
                        const std::vector<std::string>& guests) {
     for (const std::string& guest : guests) {
         if (stage.plan().site_of(stage.heard_on(guest)) != site) {
-            return fmt::format("{} was last heard on {}", guest, stage.heard_on(guest));
+            return fmt::format("{} last wrote on {}", guest, stage.heard_on(guest));
         }
     }
     return stage.missing_counts(guests);
@@ -92,9 +92,9 @@ void power_all(Script& script, const std::vector<std::string>& nodes, const std:
 void await_takeover(Script& script, const std::string& winner) {
     Stage& stage = script.stage();
     const std::string loser = other_site(stage.plan(), winner);
-    script.await(seconds(60), fmt::format("the guests of {} are silent", loser),
+    script.await(seconds(60), fmt::format("the guests of {} have stopped writing", loser),
                  [&] { return still_heard(stage, guests_of(stage.plan(), loser)); });
-    script.await(seconds(300), fmt::format("all guests count in {}", winner),
+    script.await(seconds(300), fmt::format("all guests write in {}", winner),
                  [&] { return missing_in(stage, winner); });
 }
 
@@ -110,13 +110,12 @@ void resolve_for(Script& script, const std::string& lun, const std::string& livi
                  });
     const std::string resolve = fmt::format("twinsite resolve {} --keep {} --yes", lun, living);
     // Until both have met again there is nothing to resolve, which is no error.
-    script.await(seconds(120), "the copy that is given up takes the other one's data",
-                 [&]() -> std::string {
-                     const auto said = script.lab().on(given_up, resolve);
-                     return !said                                            ? said.error().message
-                            : said->find("overwritten") != std::string::npos ? ""
-                                                                             : *said;
-                 });
+    script.await(seconds(120), "the discarded copy is resynchronized", [&]() -> std::string {
+        const auto said = script.lab().on(given_up, resolve);
+        return !said                                            ? said.error().message
+               : said->find("overwritten") != std::string::npos ? ""
+                                                                : *said;
+    });
     for (const std::string& copy : plan.luns.at(lun).replicas) {
         if (copy != given_up) {
             script.run(copy, resolve);

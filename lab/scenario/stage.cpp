@@ -61,7 +61,7 @@ std::string Stage::missing_counts(const std::vector<std::string>& guests, Millis
     for (const std::string& guest : guests) {
         const TimePoint last = latest(guest).acknowledged;
         if (last == TimePoint() || clock_.now() - last > timeout) {
-            return guest + " does not count";
+            return guest + " is not writing";
         }
     }
     return {};

@@ -27,13 +27,13 @@ storage network, PDUs whose outlets are the nodes' power. Examples:
 
   ./run lab up                      everything up, configured by `twinsite apply`
   ./run lab exec rz1-a crm_mon -1   a command on a node;  ./run lab exec rz1-a  gives a shell
-  ./run lab cut                     the excavator: the sites lose each other;  ./run lab join
+  ./run lab cut                     fail the inter-site link;  ./run lab join
   ./run lab cut rz1-b storage       one node loses one network
-  ./run lab power rz1-b off         pull the plug (on, reset, hang, resume)
-  ./run lab power all off           a black-out; so with a site's name
+  ./run lab power rz1-b off         remove power (also: on, reset, hang, resume)
+  ./run lab power all off           total power loss; also takes a site
   ./run lab upgrade rz1-b trixie    a node gets another Debian, as by apt full-upgrade and a reboot
-  ./run lab clock rz1-b -- -7200    a node's clock is two hours slow;  ./run lab clock rz1-b  sets it right
-  ./run lab status                  what has power;  ./run lab console rz1-a  what its kernel said
+  ./run lab clock rz1-b -- -7200    a node's clock is two hours slow;  ./run lab clock rz1-b  resets it
+  ./run lab status                  power states;  ./run lab console rz1-a  kernel messages
   ./run lab down
 """
 
@@ -141,7 +141,7 @@ def up(arguments):
         first = next(iter(layout.members.values()))
         print(remote.call(first, "twinsite", "apply", "--yes", timeout=60).stdout, end="", flush=True)
         wait_until_settled(first, arguments.settle or max(180, 30 * len(layout.luns), 30 * len(layout.nodes)))
-    say(f"up after {time.monotonic() - began:.0f} s; it ends by itself in {arguments.seconds // 60} minutes")
+    say(f"up after {time.monotonic() - began:.0f} s; it stops automatically in {arguments.seconds // 60} minutes")
 
 
 def quick_start(arguments: argparse.Namespace) -> None:
@@ -254,17 +254,17 @@ def cut_or_join(arguments):
     if arguments.node == "witness":
         for site in [arguments.network] if arguments.network else layout.sites:
             witness.set_wire(site, join)
-        say(f"the witness {'sees' if join else 'has lost'} {arguments.network or 'both sites'}")
+        say(f"the witness is {'connected to' if join else 'disconnected from'} {arguments.network or 'both sites'}")
         return
     if arguments.network not in (None, *NETWORKS):
         raise LabError(f"there is no network {arguments.network}: {', '.join(NETWORKS)}")
     networks = [arguments.network] if arguments.network else NETWORKS
     if arguments.node in (None, "sites"):
         network.set_intersite(join, networks)
-        say(f"the sites {'see' if join else 'have lost'} each other ({', '.join(networks)})")
+        say(f"the inter-site link is {'up' if join else 'down'} ({', '.join(networks)})")
     else:
         network.set_node_link(layout.node(arguments.node), join, networks)
-        say(f"{arguments.node} is {'on' if join else 'off'} the network again" if join else f"{arguments.node} is cut off")
+        say(f"{arguments.node} is {'on' if join else 'off'} the network again" if join else f"{arguments.node} is disconnected")
 
 
 def switch_power(arguments):
@@ -338,7 +338,7 @@ def console(arguments):
 
 def add_programs(command):
     command.add_argument("--build", default=programs.BUILD, help="the build tree whose programs the nodes run")
-    command.add_argument("--packages", help="a folder with the packages that the nodes run instead")
+    command.add_argument("--packages", help="a directory with the packages that the nodes run instead")
 
 
 def play(verb, words):
@@ -360,21 +360,21 @@ def parser():
     add_programs(command)
     command.add_argument("--suite", default=os.environ.get("TWINSITE_SUITE"),
                          help="the nodes' Debian, with twinsite's packages for it: bookworm, trixie, forky; "
-                              "this machine's, with the programs of the build tree, when left out")
+                              "default: this machine's, with the programs of the build tree")
     command.add_argument("--majority", action="store_true",
-                         help='isolation policy "majority": a witness at a third place, watchdogs')
+                         help='isolation policy "majority": a witness at a third site, watchdogs')
     command.add_argument("--arbitrated", action="store_true",
-                         help='isolation policy "arbitrated": an etcd at a third place, watchdogs')
-    command.add_argument("--etcd-members", type=int, choices=(1, 3), default=1, help="of that etcd")
+                         help='isolation policy "arbitrated": an etcd at a third site, watchdogs')
+    command.add_argument("--etcd-members", type=int, choices=(1, 3), default=1, help="number of etcd members")
     command.add_argument("--two-feeds", action="store_true",
                          help="nodes with two supplies take the second from a second PDU of their site")
     command.add_argument("--bmc", action="store_true", help="every node has a Redfish BMC, which is tried before its outlets")
     command.add_argument("--node-mib", type=int,
                          help="memory of each node; guests are tiny then, and the topology's sizes only place them")
     command.add_argument("--guest-image", type=Path, help="guests boot this raw image; their disks need room for it")
-    command.add_argument("--guest-vm", action="append", help="only this one does")
+    command.add_argument("--guest-vm", action="append", help="boot the image in this VM only")
     command.add_argument("--guest-mib", type=int, default=256, help="their memory")
-    command.add_argument("--bare", action="store_true", help="nodes and their cluster, nothing in it")
+    command.add_argument("--bare", action="store_true", help="a cluster without resources")
     command.add_argument("--empty", action="store_true",
                          help="machines with packages and empty disks, for `twinsite deploy` on the first")
     command.add_argument("--systemd", action="store_true",
@@ -382,7 +382,7 @@ def parser():
     command.add_argument("--stock", action="store_true",
                          help="like --systemd, with Debian's libvirt settings, a bridge and no topology, for `twinsite init`")
     command.add_argument("--owner", type=int, default=0, help="end the lab when this process ends")
-    command.add_argument("--for", dest="seconds", type=int, default=4 * 3600, help="end the lab after so many seconds")
+    command.add_argument("--for", dest="seconds", type=int, default=4 * 3600, help="end the lab after this many seconds")
     command.add_argument("--settle", type=int, help="seconds to wait for the resources: 30 for each LUN or node, 180 at least")
     command = add("quick-start", quick_start, "run the quick start on stock hosts, with a PostgreSQL guest")
     add_programs(command)
@@ -396,31 +396,31 @@ def parser():
     command.add_argument("--disk-mib", type=int, default=0)
     command.add_argument("--etcd", action="store_true", help='for the isolation policy "arbitrated"')
     command = add("machine", lambda a: machine.require(LAB_MIB, 0, a.build_mib), "whether this machine has what a lab needs")
-    command.add_argument("--build-mib", type=int, default=0, help="disk for a build in the current folder")
-    add("down", lambda arguments: down(), "end it completely")
+    command.add_argument("--build-mib", type=int, default=0, help="disk for a build in the current directory")
+    add("down", lambda arguments: down(), "stop the lab and remove its state")
     command = add("exec", exec_on, "run a command on a node, or on the witness when that is an etcd")
     command.add_argument("node")
     command.add_argument("words", nargs=argparse.REMAINDER)
-    for name, help in (("cut", "cut the inter-site link, or a node's"), ("join", "mend it")):
+    for name, help in (("cut", "fail the inter-site link or a node's links"), ("join", "restore a link")):
         command = add(name, cut_or_join, help)
-        command.add_argument("node", nargs="?", help="a node, or witness; the sites when left out")
-        command.add_argument("network", nargs="?", help="cluster or storage; of the witness a site")
-    command = add("power", switch_power, "pull a node's plug and the like; hang or resume a PDU")
-    command.add_argument("node", help="nodes (with commas), a site, all (a black-out), or a PDU")
+        command.add_argument("node", nargs="?", help="a node, or witness (default: the inter-site link)")
+        command.add_argument("network", nargs="?", help="cluster or storage; for the witness, a site")
+    command = add("power", switch_power, "change a node's power state; hang or resume a PDU")
+    command.add_argument("node", help="nodes (with commas), a site, all, or a PDU")
     command.add_argument("action", choices=("off", "on", "reset", "hang", "resume"))
     command = add("upgrade", upgrade, "a node gets another Debian, keeps /etc and /var, and boots")
     command.add_argument("node")
     command.add_argument("suite")
     add_programs(command)
     add("replace", replace, "a new machine with empty disks takes a node's place").add_argument("node")
-    command = add("clock", set_clock, "set a node's clock wrong, or right again")
+    command = add("clock", set_clock, "offset or reset a node's clock")
     command.add_argument("node")
-    command.add_argument("seconds", type=int, nargs="?", default=0, help="how far off; 0 when left out")
+    command.add_argument("seconds", type=int, nargs="?", default=0, help="offset (default: 0)")
     add("status", status, "which nodes and outlets have power").add_argument("--json", action="store_true")
-    add("console", console, "what a node's kernel and boot said").add_argument("node")
+    add("console", console, "show a node's console log").add_argument("node")
     if INSTALLED:
-        add("demo", None, "play the demonstration (demo --help)")
-        add("campaign", None, "play random faults (campaign --help)")
+        add("demo", None, "run the demonstration (demo --help)")
+        add("campaign", None, "inject random faults (campaign --help)")
     command = add("root", lambda arguments: nodes.prepare(arguments.suite), "build the nodes' root filesystem")
     command.add_argument("--suite", default=os.environ.get("TWINSITE_SUITE"))
     command = add("keep", lambda a: keeper.keep(a.owner, a.seconds, revive, down), "(internal) end the lab when it is time")
