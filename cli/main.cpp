@@ -24,8 +24,9 @@ namespace {
 
 /// Whether the command that was given changes the topology file, the nodes, or what is on a disk.
 bool changes_files(const CLI::App& app) {
-    const std::set<std::string> verbs{"deploy", "sync", "lun",   "volume",  "vm",
-                                      "node",   "move", "clone", "restore", "snapshot"};
+    const std::set<std::string> verbs{"deploy",  "sync",     "lun",         "volume",
+                                      "vm",      "node",     "move",        "clone",
+                                      "restore", "snapshot", "certificate", "maintain"};
     const CLI::App* command = app.get_subcommands().front();
     if (!verbs.contains(command->get_name())) {
         return false;
