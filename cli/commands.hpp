@@ -71,6 +71,7 @@ struct AddVolumeOptions {
     std::string name; ///< LUN/VOLUME
     site::VolumeWish wish;
     bool yes = false;
+    std::vector<std::string> use_disks{}; ///< as DeployOptions'
 };
 Exit run_volume_add(const Options& options, AddVolumeOptions add);
 

@@ -29,6 +29,7 @@ struct Prediction {
     std::vector<site::Unoffered> starved{};
     /// In maintenance mode: what Pacemaker would do as soon as that ends.
     std::optional<std::vector<site::Movement>> when_maintenance_ends{};
+    std::vector<std::string> notes{}; ///< what stays although the topology does not ask for it
 };
 
 /// What applying TOPOLOGY would change in the configuration.
