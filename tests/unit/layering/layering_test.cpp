@@ -57,13 +57,16 @@ const std::map<std::string_view, Names> site_folders{
 /// The public headers of each of these folders: include/twinsite/site has them side by side.
 const std::map<std::string_view, Names> site_headers{
     {"model",
-     {"cib_values", "corosync_text", "domain", "finding", "ids", "load", "marks", "state", "times",
-      "topology", "topology_field", "topology_fields", "utilization", "xml"}},
+     {"cib_values", "corosync_text", "domain", "finding", "host_capabilities", "ids", "load",
+      "marks", "state", "times", "topology", "topology_field", "topology_fields", "utilization",
+      "xml"}},
     {"render", {"render"}},
     {"predict", {"capacity", "what_if"}},
     {"status", {"site_map", "vm_list"}},
-    {"check", {"check"}},
-    {"change", {"addition", "change", "disk_move", "drain", "go_live", "move", "resolve"}},
+    {"check", {"check", "domain_check"}},
+    {"change",
+     {"addition", "change", "disk_move", "domain_edit", "drain", "go_live", "move", "resolve",
+      "xml_patch"}},
     {"importing", {"import"}},
 };
 
@@ -80,7 +83,7 @@ const std::map<std::string_view, Names> c_libraries{
     {"net-snmp/", {"lib/power"}},
     {"curl/", {"lib/http"}},
     {"gnutls/", {"lib/backup", "lib/deploy"}},
-    {"uuid/", {"lib/target"}},
+    {"uuid/", {"lib/base", "lib/target"}},
     {"slirp/", {"lab/wires"}},
     {"CLI/", {"cli"}},
 };
