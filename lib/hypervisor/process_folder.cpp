@@ -49,8 +49,7 @@ char state_in(const std::string& stat) {
 }
 
 bool gone(const Error& error) {
-    return error.kind == ErrorKind::not_found ||
-           error.message.find("No such process") != std::string::npos;
+    return error.kind == ErrorKind::not_found || error.error_number == ESRCH;
 }
 
 Result<std::optional<GuestProcess>> absent_or(const Error& error) {

@@ -214,7 +214,9 @@ private:
         if (reason.find("reconnect") != std::string::npos) {
             reason = "the target closed the connection during the login";
         }
-        return fail(kind_of(reason), reason);
+        // libiscsi reports the login status as text only. Callers get a number.
+        const bool rejected = reason.find("Authentication failure") != std::string::npos;
+        return fail(Error{kind_of(reason), reason, rejected ? EKEYREJECTED : 0});
     }
 
     /// Until the answer is there.

@@ -35,7 +35,7 @@ Result<std::optional<Session>> session_of(const LoginRequest& request, Clock& cl
         if (one_way) {
             return *std::move(one_way);
         }
-        if (one_way.error().message.find("Authentication failure") != std::string::npos) {
+        if (one_way.error().error_number == EKEYREJECTED) {
             return std::nullopt;
         }
     }

@@ -5,6 +5,8 @@
 
 #include <fmt/format.h>
 
+#include <cerrno>
+
 namespace twinsite::target::lio {
 
 namespace {
@@ -67,7 +69,7 @@ bool harmless_when_removing(const Step& step, const Error& error) {
 constexpr Milliseconds contended_interval{20};
 
 bool refused_for_a_moment(const Step& step, const Status& done) {
-    return step.contended && !done && done.error().message.ends_with(": Invalid argument");
+    return step.contended && !done && done.error().error_number == EINVAL;
 }
 
 Status perform_with_retries(ConfigTree& tree, const Step& step, const TimeLimit& limit) {
@@ -93,17 +95,18 @@ void await(ConfigTree& tree, const Step& step, const TimeLimit& limit) {
 } // namespace
 
 Status build(ConfigTree& tree, const std::vector<Step>& steps, const Progress& progress,
-             const TimeLimit& limit) {
+             const TimeLimit& limit, Step* failed) {
     for (const Step& step : steps) {
         announce(step, progress);
         if (const auto done = perform_with_retries(tree, step, limit);
             !done && !harmless_when_building(step, done.error())) {
+            if (failed != nullptr) {
+                *failed = step;
+            }
             // The purpose says what; a path in the tree would push the cause out of the reason.
-            const std::string& text = done.error().message;
-            const auto cause = text.rfind(": ");
-            return fail(
-                Error{done.error().kind, cause == std::string::npos ? text : text.substr(cause + 2)}
-                    .in(step.purpose));
+            const int number = done.error().error_number;
+            return fail(number != 0 ? error_from_errno(number, step.purpose)
+                                    : done.error().in(step.purpose));
         }
     }
     return {};

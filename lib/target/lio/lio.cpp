@@ -11,6 +11,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cerrno>
 
 namespace twinsite::target {
 
@@ -131,32 +132,30 @@ Status check_files_not_exported(ConfigTree& tree, BackingInspector& inspector,
     return {};
 }
 
-Error explained(Error error) {
+Error explained(Error error, const lio::Step& step = {}) {
     // What an errno means here, where its own text sends people the wrong way.
-    const auto add = [&](std::string_view sign, std::string_view meaning) {
-        if (error.message.ends_with(sign)) {
-            error.message += meaning;
-        }
-    };
-    add("Cannot assign requested address", " (this node does not have it: start it first)");
-    add("Read-only file system", " (is its mirror promoted here?)");
-    if (error.message.find("Read-only file system") != std::string::npos) {
+    const int number = error.error_number;
+    if (number == EADDRNOTAVAIL) {
+        error.message += " (this node does not have it: start it first)";
+    } else if (number == EROFS || number == EMEDIUMTYPE) {
+        error.message += " (is its mirror promoted here?)";
+    } else if (number == ENOSYS && lio::base_name(step.path) == "emulate_tpu") {
+        error.message += " (its device takes no discards: leave that out)";
+    }
+    if (number == EROFS) {
         error.kind = ErrorKind::conflict; // a state of the device, not a lack of permission
     }
-    if (error.message.find("emulate_tpu") != std::string::npos) {
-        add("Function not implemented", " (its device takes no discards: leave that out)");
-    }
-    add("Wrong medium type", " (is its mirror promoted here?)");
     return error;
 }
 
 /// The kernel refuses a portal with EINVAL whatever is wrong; as a rule, somebody has the port.
-Error with_listener(Error error, ConfigTree& tree, const Specification& wanted) {
-    if (!error.message.starts_with("portal ") || !error.message.ends_with("Invalid argument")) {
+Error with_listener(Error error, const lio::Step& step, ConfigTree& tree,
+                    const Specification& wanted) {
+    if (!step.contended || error.error_number != EINVAL) {
         return error;
     }
     for (const Portal& portal : wanted.portals) {
-        if (!error.message.starts_with(fmt::format("portal {}:", portal.text()))) {
+        if (lio::base_name(step.path) != portal.text()) {
             continue;
         }
         const auto others = lio::open_portals(tree);
@@ -173,12 +172,9 @@ Error with_listener(Error error, ConfigTree& tree, const Specification& wanted) 
 }
 
 /// Who has the device open that ERROR of a start is about.
-Error with_holder(Error error, BackingInspector& inspector, const Specification& wanted) {
-    for (const Lun& lun : wanted.luns) {
-        if (error.kind == ErrorKind::conflict && error.message.ends_with("busy") &&
-            error.message.starts_with(lio::opening(lun))) {
-            error.message += held_by(inspector, lun.path);
-        }
+Error with_holder(Error error, const lio::Step& step, BackingInspector& inspector) {
+    if (error.error_number == EBUSY && !step.opens.empty()) {
+        error.message += held_by(inspector, step.opens);
     }
     return error;
 }
@@ -290,15 +286,16 @@ Status Lio::start(const Specification& wanted, const Progress& progress) {
     }
     TRY(check_given_serials(tree_, wanted));
     TRY(check_files_not_exported(tree_, inspector_, wanted, backings));
+    lio::Step failed{};
     const auto built = lio::build(tree_, lio::build_steps(wanted, backings), progress,
-                                  {clock_, deadline_.within(clock_, portal_timeout)});
+                                  {clock_, deadline_.within(clock_, portal_timeout)}, &failed);
     if (built) {
         return {};
     }
     const auto undone = clear(wanted.iqn, progress);
     // Who is in the way is looked for only now: half-built, we would find ourselves.
-    Error error = with_holder(explained(built.error()), inspector_, wanted);
-    error = with_listener(std::move(error), tree_, wanted);
+    Error error = with_holder(explained(built.error(), failed), failed, inspector_);
+    error = with_listener(std::move(error), failed, tree_, wanted);
     if (!undone) {
         error.message += "; and undoing it failed: " + undone.error().message;
     }
@@ -318,9 +315,11 @@ Status Lio::change_luns(const Specification& wanted, const Exported& found,
     TRY(check_possible(added, backings));
     TRY(check_given_serials(tree_, added));
     TRY(check_files_not_exported(tree_, inspector_, added, backings));
-    const auto built =
-        lio::build(tree_, lio::joining_steps(added, backings), progress, {clock_, deadline_});
-    return built ? Status() : fail(with_holder(explained(built.error()), inspector_, added));
+    lio::Step failed{};
+    const auto built = lio::build(tree_, lio::joining_steps(added, backings), progress,
+                                  {clock_, deadline_}, &failed);
+    return built ? Status()
+                 : fail(with_holder(explained(built.error(), failed), failed, inspector_));
 }
 
 Status Lio::stop(std::string_view iqn, const Progress& progress) {

@@ -97,6 +97,7 @@ private:
         }
         write_if_known(path + "/udev_path", lun.path, what);
         write(path + "/enable", "1", opening(lun));
+        steps_.back().opens = lun.path;
         identity(lun, path);
         for (const auto& [name, value] : wanted_.lun_attributes) {
             write(fmt::format("{}/attrib/{}", path, name), value,

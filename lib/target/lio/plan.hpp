@@ -30,6 +30,7 @@ struct Step {
     /// drivers/target/iscsi/iscsi_target.c: a portal that is being reset is not found, and then
     /// bound a second time; target_core_fabric_configfs.c turns every error into EINVAL).
     bool contended = false;
+    std::string opens{}; ///< the device or file that this step makes the kernel open
 };
 
 /// What the step that opens LUN's path is called.
@@ -52,9 +53,9 @@ std::vector<Step> removal_steps(const Inventory& inventory);
 
 // Performs planned steps on the tree.
 
-/// Stops at the first failure.
+/// Stops at the first failure, and then stores that step in FAILED if it is given.
 Status build(ConfigTree& tree, const std::vector<Step>& steps, const Progress& progress,
-             const TimeLimit& limit);
+             const TimeLimit& limit, Step* failed = nullptr);
 
 /// Goes on after failures, so that as little as possible stays; the first failure is the result.
 /// What is gone already is fine.

@@ -18,6 +18,13 @@ TEST_F(LioTest, exports_exactly_what_is_wanted) {
     EXPECT_THAT(differences_now(), IsEmpty());
 }
 
+TEST_F(LioTest, a_failed_start_keeps_the_errno_value_through_added_context) {
+    tree.failures["wwn/vpd_unit_serial"] = EIO;
+    const Status started = start();
+    ASSERT_FALSE(started);
+    EXPECT_EQ(started.error().in("start").error_number, EIO);
+}
+
 TEST_F(LioTest, luns_join_and_leave_while_the_others_serve) {
     ASSERT_TRUE(start());
     const auto before = tree.content();
