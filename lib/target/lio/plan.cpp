@@ -99,6 +99,7 @@ private:
         write(path + "/enable", "1", opening(lun));
         steps_.back().opens = lun.path;
         identity(lun, path);
+        safe_defaults(lun, path);
         for (const auto& [name, value] : wanted_.lun_attributes) {
             write(fmt::format("{}/attrib/{}", path, name), value,
                   fmt::format("{}={} of LUN {}", name, value, lun.number));
@@ -106,6 +107,22 @@ private:
         if (!wanted_.alua_state.empty()) {
             alua(lun, path);
         }
+    }
+
+    /// Not part of the specification, so the monitor accepts a target that was started without
+    /// them. The administrator's attributes are written afterwards and take precedence.
+    void safe_defaults(const Lun& lun, const std::string& path) {
+        // LIO ignores the FUA bit if the device lacks FUA (iblock_execute_rw). Initiators flush
+        // instead when it is not advertised. This must not depend on the local device: LIO rejects
+        // FUA writes from an initiator that saw FUA advertised on the other node
+        // (sbc_check_dpofua).
+        if (backing(lun).kind == Backing::Kind::block) {
+            write_if_known(path + "/attrib/emulate_fua_write", "0",
+                           fmt::format("disabling FUA on LUN {}", lun.number));
+        }
+        // With explicit ALUA, any initiator could put the LUN on standby for all others.
+        write_if_known(path + "/alua/default_tg_pt_gp/alua_access_type", "1",
+                       fmt::format("implicit ALUA on LUN {}", lun.number));
     }
 
     void identity(const Lun& lun, const std::string& path) {

@@ -93,6 +93,36 @@ TEST_F(Lio, passes_of_iscsi_test_cu_whatever_the_kernel_passes) {
                out.substr(out.find("passed:"), std::string_view("passed:205 of 230").size()));
 }
 
+TEST_F(Lio, fua_writes_are_flushed_on_a_device_without_fua) {
+    const std::string out = in_node(R"sh(
+        modprobe loop; truncate -s 16M /tmp/f; losetup /dev/loop1 /tmp/f
+        export OCF_RESKEY_luns=0=/dev/loop1
+        flushes() { awk '{print $16}' /sys/block/loop1/stat; }
+        act start; cat /sys/block/loop1/queue/{write_cache,fua}; before=$(flushes)
+        for i in $(seq 20); do echo 'write -f 0 4k'; done |
+            qemu-io -t none -f raw iscsi://127.0.0.1/$OCF_RESKEY_iqn/0 | grep -c wrote
+        echo flushes=$(($(flushes) - before)); act stop)sh");
+    EXPECT_THAT(results_in(out),
+                ::testing::ContainsRegex("start=0\nwrite back\n0\n20\nflushes=2[0-9]\nstop=0\n"));
+}
+
+TEST_F(Lio, alua_is_implicit_only_and_a_target_with_the_kernel_defaults_stays_as_it_is) {
+    const std::string out = in_node(R"sh(
+        show() {
+            iscsi-inq iscsi://127.0.0.1/$OCF_RESKEY_iqn/0 | grep ^TPGS
+            echo fua=$(cat $tree/core/*/*/attrib/emulate_fua_write)
+        }
+        act start; show
+        echo 1 >$tree/core/*/*/attrib/emulate_fua_write
+        echo 3 >$tree/core/*/*/alua/default_tg_pt_gp/alua_access_type
+        act monitor; act start; show; act stop
+        export OCF_RESKEY_lun_attributes=emulate_fua_write=1
+        act start; act monitor; show; act stop)sh");
+    EXPECT_THAT(results_in(out), HasSubstr("start=0\nTPGS:1\nfua=0\n"
+                                           "monitor=0\nstart=0\nTPGS:3\nfua=1\nstop=0\n"
+                                           "start=0\nmonitor=0\nTPGS:1\nfua=1\nstop=0\n"));
+}
+
 TEST_F(Lio, keeps_what_qemu_writes) {
     const std::string out =
         in_node("act start; qemu-io -f raw -c 'write -P 7 0 1M' -c 'read -P 7 0 1M' "
