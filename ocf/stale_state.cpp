@@ -65,6 +65,24 @@ Result<std::string> run(process::CommandRunner& runner, std::vector<std::string>
     return runner.run_ok({std::move(argv), {}, {}}, deadline);
 }
 
+/// Reads the cluster property that permits a repair. It is true by default.
+Result<bool> is_repair_enabled(process::CommandRunner& runner, const std::string& property,
+                               const Deadline& deadline) {
+    auto enabled =
+        run(runner,
+            {"crm_attribute", "--type=crm_config", "--query", "--quiet", "--default=true",
+             "--name=" + property},
+            deadline)
+            .and_then([](const std::string& value) { return parse_boolean(trim(value)); });
+    if (!enabled) {
+        log::warning("cannot read cluster property {}: {}", property, enabled.error().message);
+    } else {
+        log::notice("automatic repair is {} (cluster property {})",
+                    *enabled ? "enabled" : "disabled", property);
+    }
+    return enabled;
+}
+
 /// A reboot ends it.
 attrd::PrivateAttribute presence(const RollCall& call) {
     return {"twinsite-monitors", call.runner};
@@ -157,9 +175,12 @@ Result<std::optional<Lead>> find_lead(const CibComparison& comparison, const Dea
 Status level(const CibComparison& comparison, const Lead& lead, const Deadline& deadline) {
     const auto& [admin_epoch, epoch, updates] = lead.own;
     const auto& [dc_admin_epoch, dc_epoch, dc_updates] = lead.of_dc;
-    log::warning("this node's CIB ({}.{}.{}) refuses that of the DC ({}.{}.{}): all copies get one "
-                 "version, so that the DC's replaces it",
+    log::warning("the local CIB ({}.{}.{}) is ahead of the DC's ({}.{}.{}) and cannot be "
+                 "synchronized until the epoch is raised",
                  admin_epoch, epoch, updates, dc_admin_epoch, dc_epoch, dc_updates);
+    if (!TRY(is_repair_enabled(comparison.runner, "twinsite-auto-cib-sync", deadline))) {
+        return {};
+    }
     const std::string version = fmt::format(R"(<cib admin_epoch="{}" epoch="{}" num_updates="0"/>)",
                                             admin_epoch, std::max(epoch, dc_epoch) + 1);
     TRY(run(comparison.runner, {"cibadmin", "--modify", "--xml-text", version}, deadline));
@@ -197,6 +218,9 @@ Status RollCall::take(const Deadline& deadline) const {
         log::warning("Pacemaker believes in monitors on {0} that have not run since it booted: "
                      "crm_resource --refresh --node {0}",
                      other);
+        if (!TRY(is_repair_enabled(runner, "twinsite-auto-reprobe", deadline))) {
+            continue;
+        }
         TRY(run(runner, {"crm_resource", "--refresh", "--node=" + other}, deadline));
         TRY(mark_present(*this, other, deadline)); // once is enough, also for older agents there
     }

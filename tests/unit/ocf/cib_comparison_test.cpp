@@ -26,6 +26,9 @@ public:
         if (words[0] == "crmadmin") {
             return process::Output{0, dc + "\n", ""};
         }
+        if (words.back() == "--name=twinsite-auto-cib-sync") {
+            return process::Output{0, property, ""};
+        }
         if (words[1] == "--modify") {
             written.push_back(words.back());
             own = of_dc = words.back();
@@ -48,11 +51,22 @@ protected:
     testing::ScratchDirectory scratch;
     testing::FakeClock clock;
     std::string dc = "b";
+    std::string property = "true\n";
     std::string own;
     std::string of_dc = cib(1, 60, 200);
     std::vector<std::string> written;
     int commands = 0;
 };
+
+TEST_F(CibComparisons, a_cluster_property_disables_raising_the_epoch) {
+    own = cib(1, 63, 0);
+    property = "false\n";
+    pass(300);
+    EXPECT_THAT(written, ElementsAre());
+    property = "true\n";
+    pass(300);
+    EXPECT_EQ(written.size(), 1U);
+}
 
 TEST_F(CibComparisons, a_copy_that_stays_ahead_is_levelled_once) {
     const std::vector<std::pair<std::string, std::string>> table{

@@ -24,6 +24,8 @@ public:
         }
         if (program == "crm_resource") {
             refreshed.push_back(words.back());
+        } else if (words.back() == "--name=twinsite-auto-reprobe") {
+            output.out = property;
         } else if (program == "cibadmin") {
             output.out = own_history;
             for (const std::string node : {"a", "b", "c"}) {
@@ -55,11 +57,26 @@ protected:
     testing::ScratchDirectory scratch;
     testing::FakeClock clock;
     Values values{{"b", "1"}, {"c", ""}};
+    std::string property = "true\n";
     std::string silent;
     std::vector<std::string> refreshed;
     std::string own_history = "<lrm_resource id=\"mirror_red:0\"/>\n";
     int commands = 0;
 };
+
+TEST_F(RollCalls, a_cluster_property_disables_reprobing) {
+    for (const char* value : {"false\n", "flase\n"}) {
+        property = value;
+        pass(200);
+    }
+    property = "true\n";
+    silent = "crm_attribute";
+    pass(200);
+    EXPECT_THAT(refreshed, ElementsAre());
+    silent.clear();
+    pass(200);
+    EXPECT_THAT(refreshed, ElementsAre("--node=c"));
+}
 
 TEST_F(RollCalls, a_node_without_agents_is_probed_once) {
     pass(75);
