@@ -113,7 +113,11 @@ Parameter emulation(std::string name, std::string what) {
 
 std::vector<Parameter> how_it_behaves() {
     return {
-        emulation("emulate_tpu", "Initiators may discard blocks (UNMAP)"),
+        {.name = "emulate_tpu",
+         .type = Type::boolean,
+         .shortdesc = "Initiators may discard blocks (UNMAP)",
+         .longdesc = "If unset, discard is enabled only for thin-provisioned block devices "
+                     "exported by LIO."},
         emulation("emulate_3pc", "Third-party copy (EXTENDED COPY)"),
         emulation("emulate_caw", "Compare and write (ATS)"),
         emulation("emulate_write_cache", "Report a write cache"),

@@ -34,7 +34,7 @@ Status check_not_empty(const Lun& lun, const Backing& backing) {
 Result<Backings> inspect_luns(BackingInspector& inspector, const Specification& wanted) {
     Backings backings;
     for (const Lun& lun : wanted.luns) {
-        const auto backing = inspector.inspect(lun.path);
+        auto backing = inspector.inspect(lun.path);
         if (!backing) {
             return fail(backing.error().in(fmt::format("LUN {}", lun.number)));
         }
@@ -47,6 +47,7 @@ Result<Backings> inspect_luns(BackingInspector& inspector, const Specification& 
                                         lun.number, lun.path));
             }
         }
+        backing->thin = backing->kind == Backing::Kind::block && inspector.is_thin(lun.path);
         backings.emplace(lun.number, *backing);
     }
     return backings;

@@ -25,6 +25,7 @@ struct Backing {
     bool read_only = false;      ///< this node refuses writes to it
     bool mirror = false;         ///< a DRBD device: read-only as long as it is not promoted here
     unsigned sector = 512;       ///< bytes; I/O past the page cache is in multiples of it
+    bool thin = false;           ///< backed by a thin pool; determined only when a LUN is exported
 };
 
 /// Whether two paths lead to one device or one file.
@@ -45,6 +46,8 @@ public:
     virtual Status check_free(const std::string& path) = 0;
     /// Who holds the block device PATH, in words; none: nobody was found, which proves nothing.
     virtual std::vector<std::string> holders(const std::string& path) = 0;
+    /// Whether the block device is known to be backed by a thin pool.
+    virtual bool is_thin(const std::string& /*path*/) { return false; }
 };
 
 class SystemBackingInspector final : public BackingInspector {
@@ -52,6 +55,7 @@ public:
     Result<Backing> inspect(const std::string& path) override;
     Status check_free(const std::string& path) override;
     std::vector<std::string> holders(const std::string& path) override;
+    bool is_thin(const std::string& path) override;
 
     /// For an action that only observes: when the first of PATHS is asked for, all are looked at,
     /// and never again. Each look needs a thread, and sixteen cost as much as a whole monitor.

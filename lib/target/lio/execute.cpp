@@ -100,6 +100,10 @@ Status build(ConfigTree& tree, const std::vector<Step>& steps, const Progress& p
         announce(step, progress);
         if (const auto done = perform_with_retries(tree, step, limit);
             !done && !harmless_when_building(step, done.error())) {
+            if (step.best_effort) {
+                log::warning("{}: {}", step.purpose, done.error().message);
+                continue;
+            }
             if (failed != nullptr) {
                 *failed = step;
             }

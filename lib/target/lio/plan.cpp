@@ -120,6 +120,13 @@ private:
             write_if_known(path + "/attrib/emulate_fua_write", "0",
                            fmt::format("disabling FUA on LUN {}", lun.number));
         }
+        if (backing(lun).thin && !wanted_.lun_attributes.contains("emulate_tpu")) {
+            const std::string what = fmt::format("enabling discard on LUN {}", lun.number);
+            write(path + "/attrib/emulate_tpu", "1", what);
+            steps_.back().best_effort = true;
+            // A thin pool does not zero partially discarded chunks.
+            write_if_known(path + "/attrib/unmap_zeroes_data", "0", what);
+        }
         // With explicit ALUA, any initiator could put the LUN on standby for all others.
         write_if_known(path + "/alua/default_tg_pt_gp/alua_access_type", "1",
                        fmt::format("implicit ALUA on LUN {}", lun.number));

@@ -30,7 +30,8 @@ struct Step {
     /// drivers/target/iscsi/iscsi_target.c: a portal that is being reset is not found, and then
     /// bound a second time; target_core_fabric_configfs.c turns every error into EINVAL).
     bool contended = false;
-    std::string opens{}; ///< the device or file that this step makes the kernel open
+    bool best_effort = false; ///< a failure is only logged
+    std::string opens{};      ///< the device or file that this step makes the kernel open
 };
 
 /// What the step that opens LUN's path is called.

@@ -5,6 +5,7 @@
 #include <twinsite/base/text.hpp>
 #include <twinsite/block/facts.hpp>
 #include <twinsite/block/holders.hpp>
+#include <twinsite/block/thin_pool.hpp>
 #include <twinsite/log/log.hpp>
 #include <twinsite/target/lio.hpp>
 
@@ -113,6 +114,16 @@ Result<Backing> SystemBackingInspector::inspect(const std::string& path) {
         seen = look_in_time(path);
     }
     return *seen;
+}
+
+bool SystemBackingInspector::is_thin(const std::string& path) {
+    const auto thin = bounded_by_files<bool>(
+        path, [path]() -> Result<bool> { return TRY(block::pool_below(path)).has_value(); });
+    if (!thin) {
+        log::warning("cannot determine whether {} is thin-provisioned: {}", path,
+                     thin.error().message);
+    }
+    return thin.value_or(false);
 }
 
 void SystemBackingInspector::look_once_at(const std::vector<std::string>& paths) {

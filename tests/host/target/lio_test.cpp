@@ -309,10 +309,13 @@ TEST_F(Lio, a_thin_pool_below_a_lun_is_watched) {
         "dmsetup message pool 0 'create_thin 0'; make thin '0 81920 thin /dev/mapper/pool 0';"
         "export OCF_RESKEY_luns=0=/dev/mapper/thin; act start; act monitor;"
         "qemu-io -f raw -c 'write 0 17M' iscsi://127.0.0.1/$OCF_RESKEY_iqn/0 | grep -c 'wrote 17';"
-        "act monitor; OCF_RESKEY_pool_warn=95 act monitor; act stop; left");
+        "act monitor; OCF_RESKEY_pool_warn=95 act monitor;"
+        "qemu-io -d unmap -f raw -c 'discard 0 17M' iscsi://127.0.0.1/$OCF_RESKEY_iqn/0 >/dev/null;"
+        "act stop; left; dmsetup status thin");
     EXPECT_THAT(results_in(out), HasSubstr("start=0\nmonitor=0\n1\n"));
     EXPECT_THAT(out, HasSubstr("ocf-exit-reason:LUN 0: the thin pool below is filling up (data 8"));
     EXPECT_THAT(out, HasSubstr("\nmonitor=190\nmonitor=0\nstop=0\n"));
+    EXPECT_THAT(out, HasSubstr("0 81920 thin 0 ")) << "the discard frees all sectors";
 }
 
 TEST_F(Lio, killed_at_every_change_it_is_made_good_by_stop_and_by_start) {

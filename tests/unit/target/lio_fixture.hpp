@@ -36,6 +36,8 @@ public:
                        .sector = sector};
     }
     Status check_free(const std::string&) override { return {}; }
+    std::string thin{};
+    bool is_thin(const std::string& path) override { return path == thin; }
     std::vector<std::string> held{};
     std::function<void()> before_holders = [] {};
     bool asked = false;

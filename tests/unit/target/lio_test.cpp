@@ -25,6 +25,25 @@ TEST_F(LioTest, a_failed_start_keeps_the_errno_value_through_added_context) {
     EXPECT_EQ(started.error().in("start").error_number, EIO);
 }
 
+TEST_F(LioTest, discard_is_enabled_on_thin_devices_unless_it_is_configured) {
+    using ::testing::Contains;
+    using ::testing::Not;
+    devices.thin = "/dev/drbd1";
+    ASSERT_TRUE(start());
+    EXPECT_THAT(tree.content(), Contains(HasSubstr("lun3/attrib/emulate_tpu=1")));
+    EXPECT_THAT(tree.content(), Not(Contains(HasSubstr("lun0/attrib/emulate_tpu=1"))));
+    wanted.lun_attributes = {{"emulate_tpu", "0"}};
+    ASSERT_TRUE(start());
+    EXPECT_THAT(tree.content(), Contains(HasSubstr("lun3/attrib/emulate_tpu=0")));
+}
+
+TEST_F(LioTest, a_thin_device_without_discard_support_is_still_exported) {
+    devices.thin = "/dev/drbd1";
+    tree.failures["attrib/emulate_tpu"] = ENOSYS;
+    ASSERT_TRUE(start());
+    EXPECT_THAT(differences_now(), IsEmpty());
+}
+
 TEST_F(LioTest, luns_join_and_leave_while_the_others_serve) {
     ASSERT_TRUE(start());
     const auto before = tree.content();
