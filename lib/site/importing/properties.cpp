@@ -40,7 +40,7 @@ void report_changes(Working& work, const Values& live) {
         if (mine != wanted.end()) {
             changes.push_back(
                 fmt::format("{} from {} to {}", name, printable(value), mine->second));
-        } else if (may_be_stated(name)) {
+        } else if (name == "stonith-watchdog-timeout") {
             changes.push_back(
                 fmt::format("{} from {} to Pacemaker's default", name, printable(value)));
         }

@@ -124,10 +124,13 @@ TEST(ClusterOptions, of_an_opt_in_cluster_are_in_the_way) {
 
 TEST(ClusterOptions, that_an_apply_changes_are_named) {
     Cluster cluster;
-    cluster.properties.insert(cluster.properties.end(),
-                              {{"stonith-timeout", "150s"}, {"have-watchdog", "false"}});
+    cluster.properties.insert(cluster.properties.end(), {{"stonith-timeout", "150s"},
+                                                         {"stonith-watchdog-timeout", "20s"},
+                                                         {"have-watchdog", "false"}});
     EXPECT_THAT(findings_about(cluster.import(), "cluster options"),
-                HasSubstr("changes stonith-timeout from 150s to Pacemaker's default"));
+                HasSubstr("changes stonith-watchdog-timeout from 20s to Pacemaker's default"));
+    EXPECT_THAT(findings_about(cluster.import(), "cluster options"),
+                ::testing::Not(HasSubstr("150s")));
     EXPECT_THAT(findings_about(Cluster{}.import(), "cluster options"), IsEmpty());
 }
 
