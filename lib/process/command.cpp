@@ -4,6 +4,7 @@
 #include <twinsite/base/handle.hpp>
 #include <twinsite/base/text.hpp>
 #include <twinsite/process/command.hpp>
+#include <twinsite/process/watched.hpp>
 
 #include <fcntl.h>
 #include <fmt/format.h>
@@ -210,6 +211,11 @@ Result<std::string> CommandRunner::run_ok(const Command& command, const Deadline
 // agent had started must go with it.
 
 Result<Output> SystemCommandRunner::run(const Command& command, const Deadline& deadline) {
+    return run_watched(command, deadline, [](std::string_view) { return false; });
+}
+
+Result<Output> run_watched(const Command& command, const Deadline& deadline,
+                           const std::function<bool(std::string_view)>& watch) {
     if (command.argv.empty()) {
         return fail(ErrorKind::internal, "an empty command");
     }
@@ -233,8 +239,10 @@ Result<Output> SystemCommandRunner::run(const Command& command, const Deadline& 
     Output output;
     Child child(pid, std::move(input->write), std::move(out->read), std::move(err->read),
                 command.input);
-    if (child.communicate(output, clock, deadline, command.in_vain) &&
-        child.reap(clock, deadline)) {
+    const auto cancelled = [&] {
+        return watch(output.out) || (command.in_vain && command.in_vain());
+    };
+    if (child.communicate(output, clock, deadline, cancelled) && child.reap(clock, deadline)) {
         output.exit_code = child.exit_code();
         return output;
     }

@@ -1,9 +1,9 @@
+#include <twinsite/base/scsi_identity.hpp>
 #include <twinsite/base/text.hpp>
 #include <twinsite/target/specification.hpp>
 
 #include <arpa/inet.h>
 #include <fmt/format.h>
-#include <uuid/uuid.h>
 
 #include <algorithm>
 #include <array>
@@ -119,7 +119,6 @@ Result<Lun> parse_lun(const std::string& word) {
 constexpr std::size_t longest_serial = 36;  // what tgt keeps; LIO would take 254
 constexpr std::size_t longest_vendor = 8;   // SPC-4, standard INQUIRY data
 constexpr std::size_t longest_product = 16; // SPC-4, standard INQUIRY data
-constexpr std::size_t naa_digits = 25;
 
 Status check_text(std::string_view what, std::string_view text, std::size_t limit) {
     const bool fine = !text.empty() && text.size() <= limit &&
@@ -341,23 +340,11 @@ const std::vector<std::string>& alua_states() {
 }
 
 std::string derived_serial(std::string_view iqn, std::uint64_t lun) {
-    const std::string name = fmt::format("{},{}", iqn, lun);
-    std::array<unsigned char, 16> uuid{};
-    ::uuid_generate_sha1(uuid.data(), *::uuid_get_template("url"), name.c_str(), name.size());
-    std::array<char, UUID_STR_LEN> text{};
-    ::uuid_unparse_lower(uuid.data(), text.data());
-    return text.data();
+    return scsi::derived_serial(iqn, lun);
 }
 
 std::string naa_of_serial(std::string_view serial) {
-    std::string digits;
-    for (const char c : to_lower(serial)) {
-        if (((c >= '0' && c <= '9') || (c >= 'a' && c <= 'f')) && digits.size() < naa_digits) {
-            digits += c;
-        }
-    }
-    digits.append(naa_digits - digits.size(), '0');
-    return "6001405" + digits;
+    return scsi::naa_of_serial(serial);
 }
 
 Status complete_identities(Specification& specification, std::string_view serials,
