@@ -32,8 +32,11 @@ bool changes_files(const CLI::App& app) {
         return false;
     }
     const auto below = command->get_subcommands();
-    const auto* yes = (below.empty() ? command : below.front())->get_option_no_throw("--yes");
-    return yes != nullptr && yes->count() > 0;
+    const auto given = [&](const char* name) {
+        const auto* option = (below.empty() ? command : below.front())->get_option_no_throw(name);
+        return option != nullptr && option->count() > 0;
+    };
+    return given("--yes") && !given("--vm-config-dir"); // that one works on local copies
 }
 
 Exit carry_out(const CLI::App& app, const Arguments& arguments) {
