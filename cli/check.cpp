@@ -4,6 +4,7 @@
 #include "cli/local_checks.hpp"
 #include "cli/machines.hpp"
 #include "cli/output.hpp"
+#include "cli/vm/hosts.hpp"
 
 #include <twinsite/base/file.hpp>
 #include <twinsite/cluster/configuration.hpp>
@@ -16,7 +17,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <filesystem>
+#include <nlohmann/json.hpp>
 #include <optional>
 
 namespace twinsite::cli {
@@ -64,30 +65,26 @@ void append_news(Findings& all, const Findings& more) {
 }
 
 /// The domain XMLs: on a node where the topology says, elsewhere in a directory of copies.
-Findings check_domains(const site::Topology& topology, const CheckOptions& check) {
-    Findings findings;
-    if (check.vm_config_dir.empty() && topology.node(own_name()) == nullptr) {
-        return findings; // not_compared() says so
+Findings check_domains(const site::Topology& topology, const CheckOptions& check,
+                       std::vector<std::string>& left_out) {
+    const bool on_node = topology.node(own_name()) != nullptr;
+    if (check.vm_config_dir.empty() && !on_node) {
+        return {}; // not_compared() says so
     }
-    const site::InitiatorTimeouts timeout = initiator_timeouts();
-    for (const site::Vm& vm : topology.vms) {
-        const std::filesystem::path file =
-            check.vm_config_dir.empty()
-                ? std::filesystem::path(vm.config)
-                : std::filesystem::path(check.vm_config_dir) / (vm.name + ".xml");
-        const auto text = read_file(file);
-        const auto domain = text ? cluster::parse_xml(*text) : fail(text.error());
-        if (!domain || domain->name != "domain") {
-            findings.push_back(
-                {"vm-config-missing", site::Severity::error, file.string(),
-                 fmt::format("the domain XML of {} cannot be read{}", vm.name,
-                             domain ? ": it is no <domain>" : ": " + domain.error().message),
-                 "Put it there on every compute node."});
-            continue;
+    const VmDomains domains = read_vm_domains(topology, check.vm_config_dir);
+    Findings findings = domains.unreadable;
+    append(findings, site::check_domains(topology, domains.readable));
+    if (check.vm_config_dir.empty()) {
+        const site::InitiatorTimeouts timeout = initiator_timeouts();
+        for (const auto& [vm, domain] : domains.readable) {
+            append(findings, site::check_initiator(topology, vm, domain, timeout));
         }
-        append(findings, site::check_domain(topology, vm, *domain));
-        if (check.vm_config_dir.empty()) {
-            append(findings, site::check_initiator(topology, vm, *domain, timeout));
+    }
+    if (check.live && on_node) {
+        if (const auto cpus = check_host_cpus(topology, domains.readable)) {
+            append(findings, *cpus);
+        } else {
+            left_out.push_back("CPU models not compared: " + cpus.error().message);
         }
     }
     return findings;
@@ -159,10 +156,11 @@ Exit run_check(const Options& options, const CheckOptions& check) {
     }
     const site::Topology& topology = *loaded->topology;
     Findings findings = site::check(topology);
-    append(findings, check_domains(topology, check));
+    auto left_out = not_compared(topology, check);
+    append(findings, site::check_lun_subnets(topology));
+    append(findings, check_domains(topology, check, left_out));
     append(findings, check_corosync_here(topology, own_name()));
     append(findings, check_fencing_secrets_here(topology, own_name()));
-    auto left_out = not_compared(topology, check);
     if (check.live) {
         auto live = check_cluster(topology);
         if (!live) {

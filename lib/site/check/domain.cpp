@@ -1,3 +1,4 @@
+#include "lib/site/model/address_bits.hpp"
 #include "lib/site/model/domain_elements.hpp"
 
 #include <twinsite/base/text.hpp>
@@ -68,6 +69,16 @@ const Disk* bypassed_target(const Xml* source, const std::vector<Disk>& disks) {
     return found == disks.end() ? nullptr : &*found;
 }
 
+/// Whether SOURCE may be one of OWN under a name that only its host can resolve.
+bool may_be_any_of(const Xml& source, const std::vector<Disk>& own) {
+    const std::string portal(child_or_empty(source, "host").get("name"));
+    return std::ranges::any_of(own, [&](const Disk& disk) {
+        return !disk.lun.converged() &&
+               (is_opaque_source(source) ||
+                (names_target_of(source, disk) && !portal.empty() && address_bits(portal).empty()));
+    });
+}
+
 Finding wrong_disk(const Topology& topology, const Vm& vm, const Xml* source) {
     const auto own = disks_of(topology, vm);
     if (const Disk* disk = bypassed_target(source, own)) {
@@ -90,6 +101,14 @@ Finding wrong_disk(const Topology& topology, const Vm& vm, const Xml* source) {
                             vm.name, disk.name(), join(vm.disks(), ", ")),
                 fmt::format("Correct the disk, or add \"{}\" to the VM's \"luns\".", disk.name())};
         }
+    }
+    if (source != nullptr && may_be_any_of(*source, own) &&
+        !is_any_of(source, all_disks(topology))) {
+        return {"vm-disk-unverified", Severity::warning, vm.config,
+                fmt::format("the domain XML of {} does not show whether {} is one of its LUNs ({})",
+                            vm.name, describe_source(source), join(vm.disks(), ", ")),
+                "Refer to the disk by the LUN's IP address and IQN, or as "
+                "/dev/disk/by-id/dm-uuid-mpath-WWID."};
     }
     return {"vm-disk-not-on-lun", Severity::error, vm.config,
             fmt::format("{} has a disk on {}, which is none of its LUNs ({}): it does not survive "
@@ -118,7 +137,7 @@ void check_driver(const Vm& vm, const Xml& disk, std::vector<Finding>& findings)
                    fmt::format("{} has cache='unsafe' on {}: it is told that its data are on disk "
                                "while they are in its host's memory, and loses them with the host",
                                vm.name, name),
-                   "Write cache='none'."));
+                   fix_remedy(vm)));
     }
     for (const char* policy : {"error_policy", "rerror_policy"}) {
         const std::string_view value = driver->get(policy);
@@ -128,14 +147,14 @@ void check_driver(const Vm& vm, const Xml& disk, std::vector<Finding>& findings)
                        fmt::format("{} has {}='ignore' on {}: what it writes or reads while its "
                                    "LUN moves is lost, and it does not learn of it",
                                    vm.name, policy, name),
-                       fmt::format("Write {}='stop': the VM agent lets it go on.", policy)));
+                       fix_remedy(vm)));
         } else if (value == "report" || value == "enospace") {
             findings.push_back(
                 unsafe(vm, Severity::warning,
                        fmt::format("{} has {}='{}' on {}: an outage of its LUN reaches it as an "
                                    "I/O error, and most file systems can then only be read",
                                    vm.name, policy, value, name),
-                       fmt::format("Write {}='stop': the VM agent lets it go on.", policy)));
+                       fix_remedy(vm)));
         }
     }
 }

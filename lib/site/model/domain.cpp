@@ -1,5 +1,7 @@
+#include "lib/site/model/address_bits.hpp"
 #include "lib/site/model/domain_elements.hpp"
 
+#include <twinsite/base/scsi_identity.hpp>
 #include <twinsite/base/text.hpp>
 #include <twinsite/site/domain.hpp>
 
@@ -11,21 +13,76 @@ namespace twinsite::site {
 
 namespace {
 
-/// "iqn.2026-11.example:red/0" is what libvirt and qemu call LUN 0 of that target.
 bool is_network_disk_of(const Xml& source, const Disk& disk) {
-    const auto& [lun, volume] = disk;
-    const Xml* host = source.child("host");
-    const std::string port = host == nullptr ? "" : std::string(host->get("port"));
-    const auto portals = lun.addresses();
-    return source.get("protocol") == "iscsi" &&
-           source.get("name") == fmt::format("{}/{}", lun.target.iqn, volume.number) &&
-           host != nullptr &&
-           std::any_of(portals.begin(), portals.end(),
-                       [&](const Address& each) { return host->get("name") == each.ip; }) &&
-           (port.empty() || port == "3260");
+    const Xml& host = child_or_empty(source, "host");
+    const std::string name(host.get("name"));
+    return names_target_of(source, disk) &&
+           (host.get("port").empty() || host.get("port") == "3260") &&
+           std::ranges::any_of(disk.lun.addresses(), [&](const Address& each) {
+               return address_bits(name) == address_bits(each.ip);
+           });
 }
 
-/// That of a partition is counted from a place which the XML does not tell.
+std::string_view whole_device(std::string_view device) {
+    return partition_of(device) == 0 ? device : device.substr(0, device.rfind("-part"));
+}
+
+/// The names that udev and multipath derive from the NAA identifier of a LUN.
+bool is_wwid_of(std::string_view device, const Disk& disk) {
+    return (device.starts_with("/dev/disk/by-id/") || device.starts_with("/dev/mapper/")) &&
+           whole_device(device).ends_with(scsi::naa_of_serial(scsi::derived_serial(
+               disk.lun.target.iqn, static_cast<std::uint64_t>(disk.volume.number))));
+}
+
+} // namespace
+
+const Xml& child_or_empty(const Xml& parent, std::string_view name) {
+    static const Xml empty{};
+    const Xml* child = parent.child(name);
+    return child == nullptr ? empty : *child;
+}
+
+const std::vector<Xml>& devices_of(const Xml& domain) {
+    return child_or_empty(domain, "devices").children;
+}
+
+bool names_target_of(const Xml& source, const Disk& disk) {
+    // "IQN/NUMBER"; the number defaults to 0.
+    const std::string_view name = source.get("name");
+    const std::size_t slash = name.find('/');
+    return source.get("protocol") == "iscsi" && name.substr(0, slash) == disk.lun.target.iqn &&
+           disk.volume.number ==
+               (slash == std::string_view::npos
+                    ? 0
+                    : parse_integer(name.substr(slash + 1), 0, 65535).value_or(-1));
+}
+
+bool is_opaque_source(const Xml& source) {
+    const std::string_view device = whole_device(source.get("dev"));
+    for (const std::string_view prefix : {"/dev/mapper/", "/dev/disk/by-id/dm-name-"}) {
+        if (device.starts_with(prefix)) {
+            // Logical volumes are called GROUP-NAME.
+            return device.find('-', prefix.size()) == std::string_view::npos;
+        }
+    }
+    return source.get("volume").starts_with("unit:");
+}
+
+std::int64_t partition_of(std::string_view device) {
+    const std::size_t at = device.rfind("-part");
+    return at == std::string_view::npos ? 0
+                                        : parse_integer(device.substr(at + 5), 1, 1024).value_or(0);
+}
+
+std::string fix_remedy(const Vm& vm) {
+    return fmt::format("Run \"twinsite vm fix {}\".", vm.name);
+}
+
+bool slices_overlap(const DomainDisk& one, const DomainDisk& other) {
+    return one.bytes == 0 || other.bytes == 0 ||
+           (one.offset < other.offset + other.bytes && other.offset < one.offset + one.bytes);
+}
+
 void take_slice(const Xml& source, DomainDisk& disk) {
     const Xml* slices = source.child("slices");
     const Xml* slice = slices == nullptr ? nullptr : slices->child("slice");
@@ -39,8 +96,6 @@ void take_slice(const Xml& source, DomainDisk& disk) {
         disk.bytes = static_cast<std::int64_t>(*size);
     }
 }
-
-} // namespace
 
 std::vector<Disk> all_disks(const Topology& topology) {
     std::vector<Disk> all;
@@ -57,11 +112,7 @@ bool is_session_disk_of(std::string_view device, const Disk& disk) {
     if (!device.starts_with(folder)) {
         return false;
     }
-    device.remove_prefix(folder.size());
-    if (const std::size_t part = device.rfind("-part");
-        part != std::string_view::npos && parse_integer(device.substr(part + 5), 1, 1024)) {
-        device = device.substr(0, part);
-    }
+    device = whole_device(device.substr(folder.size()));
     const auto& [lun, volume] = disk;
     for (const Address& address : lun.addresses()) {
         for (const std::string& portal : {address.ip, fmt::format("[{}]", address.ip)}) {
@@ -86,7 +137,8 @@ bool is_mirror_device_of(std::string_view device, const Disk& disk) {
 bool is_disk_of(const Xml& source, const Disk& disk) {
     return disk.lun.converged()
                ? is_mirror_device_of(source.get("dev"), disk)
-               : is_network_disk_of(source, disk) || is_session_disk_of(source.get("dev"), disk);
+               : is_network_disk_of(source, disk) || is_session_disk_of(source.get("dev"), disk) ||
+                     is_wwid_of(source.get("dev"), disk);
 }
 
 std::string describe_source(const Xml* source) {
@@ -122,9 +174,7 @@ std::string volume_name(const Lun& lun, const Volume& volume) {
 }
 
 bool DomainDisk::overlaps(const DomainDisk& other) const {
-    return volume != nullptr && volume == other.volume &&
-           (bytes == 0 || other.bytes == 0 ||
-            (offset < other.offset + other.bytes && other.offset < offset + bytes));
+    return volume != nullptr && volume == other.volume && slices_overlap(*this, other);
 }
 
 std::vector<DomainDisk> domain_disks(const Topology& topology, const Xml& domain) {

@@ -21,6 +21,27 @@ struct Disk {
 
 std::vector<Disk> all_disks(const Topology& topology);
 
+/// An empty element stands in for a missing one.
+const Xml& child_or_empty(const Xml& parent, std::string_view name);
+const std::vector<Xml>& devices_of(const Xml& domain);
+
+/// Whether SOURCE has the IQN and LUN number of DISK, whatever its portal is.
+bool names_target_of(const Xml& source, const Disk& disk);
+
+/// A name that only the host can resolve to a LUN: a multipath alias, a volume of an iSCSI pool.
+bool is_opaque_source(const Xml& source);
+
+/// N of a device name that ends in -partN; 0 for a whole device.
+std::int64_t partition_of(std::string_view device);
+
+/// Sets offset and size of DISK. Not for a partition, whose start the XML does not give.
+void take_slice(const Xml& source, DomainDisk& disk);
+/// For two disks on the same storage.
+bool slices_overlap(const DomainDisk& one, const DomainDisk& other);
+
+/// The remedy of findings that `twinsite vm fix` corrects.
+std::string fix_remedy(const Vm& vm);
+
 /// Whether a child of <devices> is a disk that holds data of the VM.
 bool is_data_disk(const Xml& disk);
 

@@ -1,0 +1,198 @@
+// The disks of a domain, and their settings.
+#include "lib/site/model/domain_elements.hpp"
+#include "lib/site/model/domain_settings.hpp"
+
+#include <twinsite/site/addition.hpp>
+#include <twinsite/site/domain_edit.hpp>
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+namespace twinsite::site {
+
+namespace {
+
+Xml& disk_driver(Xml& disk) {
+    if (disk.child("driver") == nullptr) {
+        disk.children.insert(disk.children.begin(),
+                             Xml{"driver", {{"name", "qemu"}, {"type", "raw"}}, {}});
+    }
+    return disk.ensure("driver");
+}
+
+void set_qemu_variable(Xml& domain, std::string_view name, const std::string& value) {
+    const std::string prefix = qemu_prefix(domain);
+    domain.set("xmlns:" + prefix, qemu_namespace);
+    bool found = false;
+    for (Xml& section : domain.children) {
+        for (Xml& variable : section.children) {
+            if (variable.name == prefix + ":env" && variable.get("name") == name) {
+                variable.set("value", value);
+                found = true;
+            }
+        }
+    }
+    if (!found) {
+        domain.ensure(prefix + ":commandline")
+            .add({prefix + ":env", {{"name", std::string(name)}, {"value", value}}, {}});
+    }
+}
+
+bool is_seed_drive(const Xml& device, std::string_view vm) {
+    return child_or_empty(device, "source").get("file") == seed_image_path(vm);
+}
+
+/// The first of sda ... sdz, sdaa ... that no disk has.
+std::string free_drive_name(const Xml& domain) {
+    for (int number = 1;; ++number) {
+        std::string name = "sd";
+        for (int rest = number; rest > 0; rest = (rest - 1) / 26) {
+            name.insert(2, 1, static_cast<char>('a' + (rest - 1) % 26));
+        }
+        if (std::ranges::none_of(devices_of(domain), [&](const Xml& device) {
+                return child_or_empty(device, "target").get("dev") == name;
+            })) {
+            return name;
+        }
+    }
+}
+
+} // namespace
+
+void apply_failover_settings(Xml& domain) {
+    if (devices_of(domain).empty()) {
+        return;
+    }
+    for (Xml& disk : domain.ensure("devices").children) {
+        if (!is_data_disk(disk)) {
+            continue;
+        }
+        Xml& driver = disk_driver(disk);
+        if (!bypasses_host_cache(driver.get("cache"))) {
+            // A guest that had no write cache does not get one.
+            driver.set("cache", driver.get("cache") == "writethrough" ? "directsync" : "none");
+        }
+        driver.set("error_policy", "stop");
+        driver.set("rerror_policy", "stop");
+        if (!driver.has("discard") && disk.child("readonly") == nullptr) {
+            driver.set("discard", "unmap");
+        }
+    }
+    for (const IscsiTimeout& timeout : unsuitable_iscsi_timeouts(domain)) {
+        set_qemu_variable(domain, timeout.name, std::to_string(timeout.value));
+    }
+}
+
+void attach_volume(Xml& domain, const Lun& lun, const Volume& volume) {
+    auto& devices = domain.ensure("devices").children;
+    auto disk = std::ranges::find_if(devices, [&](const Xml& device) {
+        return is_data_disk(device) && is_disk_of(child_or_empty(device, "source"), {lun, volume});
+    });
+    if (disk == devices.end()) {
+        disk = std::ranges::find_if(devices, is_data_disk);
+        if (disk == devices.end()) {
+            disk = devices.insert(
+                disk, Xml{"disk", {}, {{"target", {{"dev", "vda"}, {"bus", "virtio"}}, {}}}});
+        }
+        set_source(*disk, lun, volume);
+    }
+    std::erase_if(disk->children, [](const Xml& part) { return part.name == "backingStore"; });
+    Xml& driver = disk_driver(*disk);
+    driver.set("type", "raw");
+    std::erase_if(driver.children, [](const Xml& part) { return part.name == "metadata_cache"; });
+}
+
+std::string initiator_for(const Lun& lun, std::string_view vm) {
+    const auto& names = lun.target.initiators;
+    const auto own = std::ranges::find_if(
+        names, [&](const std::string& name) { return name.ends_with(fmt::format(":{}", vm)); });
+    if (own != names.end()) {
+        return *own;
+    }
+    return names.empty() ? "" : names.front();
+}
+
+std::string chap_secret_usage(const Lun& lun) {
+    return "twinsite-" + lun.name;
+}
+
+bool uses_chap_secret(const Xml& domain, const Lun& lun) {
+    return std::ranges::any_of(devices_of(domain), [&](const Xml& device) {
+        const Xml& auth = child_or_empty(child_or_empty(device, "source"), "auth");
+        return child_or_empty(auth, "secret").get("usage") == chap_secret_usage(lun);
+    });
+}
+
+void add_target_logins(Xml& domain, const Topology& topology) {
+    const std::string name = child_or_empty(domain, "name").text;
+    const std::string default_initiator =
+        "iqn.2008-11.org.linux-kvm:" + child_or_empty(domain, "uuid").text;
+    for (const Disk& volume : all_disks(topology)) {
+        const Target& target = volume.lun.target;
+        for (Xml& disk : domain.ensure("devices").children) {
+            Xml* source = disk.child("source");
+            if (source == nullptr || !names_target_of(*source, volume)) {
+                continue;
+            }
+            // A login copied from a VM on another LUN has that LUN's password.
+            std::erase_if(source->children, [&](const Xml& part) {
+                return std::ranges::count(topology.luns,
+                                          child_or_empty(part, "secret").get("usage"),
+                                          chap_secret_usage) > 0;
+            });
+            if (!target.chap_secret_file.empty() && source->child("auth") == nullptr &&
+                disk.child("auth") == nullptr) {
+                source->add({"auth", {{"username", target.chap_user}}, {}})
+                    .add({"secret",
+                          {{"type", "iscsi"}, {"usage", chap_secret_usage(volume.lun)}},
+                          {}});
+            }
+            const std::string_view given =
+                child_or_empty(child_or_empty(*source, "initiator"), "iqn").get("name");
+            if (!target.initiators.empty() &&
+                std::ranges::count(target.initiators,
+                                   given.empty() ? std::string_view(default_initiator) : given) ==
+                    0) {
+                source->ensure("initiator")
+                    .ensure("iqn")
+                    .set("name", initiator_for(volume.lun, name));
+            }
+        }
+    }
+}
+
+std::string seed_image_path(std::string_view vm) {
+    return fmt::format("/var/lib/libvirt/images/twinsite-{}-cidata.iso", vm);
+}
+
+bool has_seed_image(const Xml& domain, std::string_view vm) {
+    return std::ranges::any_of(devices_of(domain),
+                               [&](const Xml& device) { return is_seed_drive(device, vm); });
+}
+
+void attach_seed_image(Xml& domain, std::string_view vm, std::string_view model) {
+    auto& devices = domain.ensure("devices").children;
+    std::erase_if(devices, [&](const Xml& device) {
+        return is_seed_drive(device, vm) || is_seed_drive(device, model);
+    });
+    // The kernels of some cloud images have no SATA driver, and Windows has none for virtio.
+    const bool scsi = std::ranges::any_of(devices, [](const Xml& device) {
+        const std::string_view bus = child_or_empty(device, "target").get("bus");
+        return is_data_disk(device) && (bus == "virtio" || bus == "scsi");
+    });
+    if (scsi && std::ranges::none_of(devices, [](const Xml& device) {
+            return device.name == "controller" && device.get("type") == "scsi";
+        })) {
+        devices.push_back({"controller", {{"type", "scsi"}, {"model", "virtio-scsi"}}, {}});
+    }
+    devices.push_back(
+        {"disk",
+         {{"type", "file"}, {"device", "cdrom"}},
+         {{"driver", {{"name", "qemu"}, {"type", "raw"}}, {}},
+          {"source", {{"file", seed_image_path(vm)}, {"startupPolicy", "optional"}}, {}},
+          {"target", {{"dev", free_drive_name(domain)}, {"bus", scsi ? "scsi" : "sata"}}, {}},
+          {"readonly", {}, {}}}});
+}
+
+} // namespace twinsite::site

@@ -1,0 +1,138 @@
+#include "lib/site/model/domain_elements.hpp"
+
+#include <twinsite/base/text.hpp>
+#include <twinsite/site/check.hpp>
+#include <twinsite/site/domain_check.hpp>
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+
+namespace twinsite::site {
+
+namespace {
+
+struct DiskWriter {
+    const Vm* vm = nullptr;
+    DomainDisk extent;
+    std::int64_t partition = 0;
+    bool shareable = false;
+
+    /// OTHER writes to the same volume or file.
+    [[nodiscard]] bool collides_with(const DiskWriter& other) const {
+        const bool other_partition =
+            partition != 0 && other.partition != 0 && partition != other.partition;
+        return !(shareable && other.shareable) && !other_partition &&
+               slices_overlap(extent, other.extent);
+    }
+};
+
+/// The name of the storage behind SOURCE, the same however a volume is reached.
+std::string storage_behind(const Xml& source, const Vm& vm, const std::vector<Disk>& volumes) {
+    std::vector<std::string> own;
+    for (const Disk& disk : volumes) {
+        if (names_target_of(source, disk) || is_disk_of(source, disk) ||
+            is_mirror_device_of(source.get("dev"), disk)) {
+            return disk.name();
+        }
+        if (vm.uses(disk.lun, disk.volume)) {
+            own.push_back(disk.name());
+        }
+    }
+    if (is_opaque_source(source) && own.size() == 1) {
+        return own.front(); // according to the topology
+    }
+    std::vector<std::string> parts{std::string(child_or_empty(source, "host").get("name"))};
+    for (const char* key : {"pool", "volume", "name", "dev", "file"}) {
+        parts.emplace_back(source.get(key));
+    }
+    std::erase(parts, "");
+    return join(parts, " ");
+}
+
+void check_disk_overlaps(const Topology& topology, const std::vector<VmDomain>& domains,
+                         std::vector<Finding>& findings) {
+    const auto volumes = all_disks(topology);
+    std::map<std::string, std::vector<DiskWriter>> writers;
+    for (const VmDomain& each : domains) {
+        for (const Xml& disk : devices_of(each.domain)) {
+            const Xml* source = disk.child("source");
+            if (!is_data_disk(disk) || source == nullptr || disk.child("readonly") != nullptr ||
+                disk.child("transient") != nullptr) {
+                continue;
+            }
+            DiskWriter writer{
+                &each.vm, {}, partition_of(source->get("dev")), disk.child("shareable") != nullptr};
+            take_slice(*source, writer.extent);
+            const std::string storage = storage_behind(*source, each.vm, volumes);
+            auto& earlier = writers[storage];
+            const auto other = std::ranges::find_if(
+                earlier, [&](const DiskWriter& one) { return one.collides_with(writer); });
+            if (other != earlier.end() && !storage.empty()) {
+                findings.push_back(
+                    {"vm-disks-overlap", Severity::error, each.vm.config,
+                     fmt::format("{} and {} both write to {}, which corrupts its data",
+                                 other->vm == &each.vm ? "one disk of " + each.vm.name
+                                                       : each.vm.name,
+                                 other->vm == &each.vm ? "another" : other->vm->name,
+                                 printable(storage, 200)),
+                     "Give each disk its own volume (\"twinsite volume add\"), or mark both "
+                     "<shareable/> if the guests coordinate their writes."});
+            }
+            earlier.push_back(std::move(writer));
+        }
+    }
+}
+
+/// Kind and value, spelled so that what libvirt considers equal is equal.
+std::vector<std::pair<std::string, std::string>> domain_identities(const Xml& domain) {
+    const Xml& nvram = child_or_empty(child_or_empty(domain, "os"), "nvram");
+    std::vector<std::pair<std::string, std::string>> all{
+        {"domain name", child_or_empty(domain, "name").text},
+        {"UUID", join(split(to_lower(child_or_empty(domain, "uuid").text), "- "), "")},
+        {"NVRAM file", nvram.text + std::string(child_or_empty(nvram, "source").get("file"))}};
+    for (const Xml& device : devices_of(domain)) {
+        auto octets = split(to_lower(child_or_empty(device, "mac").get("address")), ":");
+        for (std::string& octet : octets) {
+            octet = fmt::format("{:0>2}", octet);
+        }
+        all.emplace_back("MAC address", join(octets, ":"));
+    }
+    std::erase_if(all, [](const auto& each) { return each.second.empty(); });
+    return all;
+}
+
+} // namespace
+
+std::vector<Finding> check_domain_conflicts(const Topology& topology,
+                                            const std::vector<VmDomain>& domains) {
+    std::vector<Finding> findings;
+    check_disk_overlaps(topology, domains, findings);
+    std::map<std::pair<std::string, std::string>, const Vm*> owners;
+    for (const auto& [vm, domain] : domains) {
+        for (const auto& identity : domain_identities(domain)) {
+            // Teamed interfaces of one VM share a MAC address.
+            if (const Vm* owner = owners.emplace(identity, &vm).first->second; owner != &vm) {
+                findings.push_back(
+                    {"duplicate-identity", Severity::error, vm.config,
+                     fmt::format("{} and {} have the same {} \"{}\"", vm.name, owner->name,
+                                 identity.first, printable(identity.second, 120)),
+                     fmt::format("Give each VM its own {}.", identity.first)});
+            }
+        }
+    }
+    return findings;
+}
+
+std::vector<Finding> check_domains(const Topology& topology, const std::vector<VmDomain>& domains) {
+    std::vector<Finding> findings = check_domain_conflicts(topology, domains);
+    for (const auto& [vm, domain] : domains) {
+        for (const auto& more : {check_domain(topology, vm, domain), check_failover(vm, domain)}) {
+            findings.insert(findings.end(), more.begin(), more.end());
+        }
+    }
+    return findings;
+}
+
+} // namespace twinsite::site
