@@ -9,6 +9,7 @@ option(TWINSITE_SANITIZE "Build with the address and undefined-behaviour sanitiz
 option(TWINSITE_FUZZ "Build the fuzz targets (with clang and TWINSITE_SANITIZE)" OFF)
 option(TWINSITE_INSTALL_LAB "Install the lab too; its programs then expect to be installed" OFF)
 option(TWINSITE_WERROR "Treat warnings as errors" ON)
+option(TWINSITE_UNITY "Compile compatible source files together, for a faster cold build" OFF)
 include(TwinsiteTargets)
 
 # The OCF root is lib/ocf under the prefix on every distribution, also where libdir is multiarch.
@@ -37,6 +38,10 @@ add_subdirectory(cli)
 add_subdirectory(share/man)
 if(TWINSITE_TESTS OR TWINSITE_INSTALL_LAB)
   add_subdirectory(lab)
+  # The scenario drivers spend their time waiting for nodes, so a fast build matters more than fast code.
+  foreach(driver lab_scenario lab_campaign lab_rehearsal demo campaign rehearse)
+    target_compile_options(twinsite_${driver} PRIVATE "$<$<CONFIG:RelWithDebInfo>:-Og;-Wno-error=maybe-uninitialized>")
+  endforeach()
 endif()
 
 # What the lab needs: everything that is installed, and the lab's own programs. No test, and not the two that have verbs
@@ -57,6 +62,9 @@ if(TWINSITE_FUZZ)
 endif()
 if(TWINSITE_TESTS AND NOT TWINSITE_SANITIZE)
   add_subdirectory(bench)
+endif()
+if(TWINSITE_UNITY)
+  include(TwinsiteUnity)
 endif()
 
 install(FILES LICENSE README.md CHANGELOG.md CONTRIBUTING.md SECURITY.md
