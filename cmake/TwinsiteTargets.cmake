@@ -123,16 +123,19 @@ function(twinsite_test_code)
   endforeach()
 endfunction()
 
-# twinsite_test(NAME LABEL unit|contract|recorded|host|cluster [BESIDE_OTHERS] SOURCES ... LINK ...)
+# twinsite_test(NAME LABEL unit|contract|recorded|host|cluster [BESIDE_OTHERS | OWN_LOCK] SOURCES ... LINK ...)
 # One executable per concept; every TEST in it is one ctest test.
 function(twinsite_test name)
-  cmake_parse_arguments(ARG "BESIDE_OTHERS" "LABEL;TIMEOUT" "SOURCES;LINK" ${ARGN})
+  cmake_parse_arguments(ARG "BESIDE_OTHERS;OWN_LOCK" "LABEL;TIMEOUT" "SOURCES;LINK" ${ARGN})
   if(NOT ARG_TIMEOUT)
     set(ARG_TIMEOUT 60)
   endif()
   # Services and nodes are slow beside each other: one such test at a time (ctest -j).
-  if(ARG_LABEL STREQUAL host AND NOT ARG_BESIDE_OTHERS)
-    set(lock RESOURCE_LOCK host)
+  # They form the longest queue, so COST starts them first. With OWN_LOCK a program's tests exclude only each other.
+  if(ARG_OWN_LOCK)
+    set(lock RESOURCE_LOCK ${name})
+  elseif(ARG_LABEL STREQUAL host AND NOT ARG_BESIDE_OTHERS)
+    set(lock RESOURCE_LOCK host COST 1000)
   endif()
   set(target test_${ARG_LABEL}_${name})
   add_executable(${target} ${ARG_SOURCES})
