@@ -17,6 +17,7 @@ function(twinsite_scenarios name)
 endfunction()
 
 twinsite_scenarios(demonstration LABEL cluster TIMEOUT 1500 SOURCES demonstration_test.cpp)
+twinsite_scenarios(policies LABEL cluster TIMEOUT 1200 SOURCES policies_test.cpp arbitrated_lab.cpp)
 twinsite_scenarios(mirror LABEL scenarios TIMEOUT 2400 SOURCES mirror_test.cpp)
 twinsite_scenarios(isolation LABEL scenarios TIMEOUT 2400 SOURCES isolation_test.cpp)
 twinsite_scenarios(arbitrated LABEL scenarios TIMEOUT 7200 SOURCES arbitrated_test.cpp arbitrated_lab.cpp
@@ -41,9 +42,14 @@ twinsite_scenarios(site_actions LABEL scenarios TIMEOUT 1800 SOURCES site_action
 twinsite_scenarios(takeover LABEL scenarios TIMEOUT 1200 SOURCES takeover_test.cpp)
 twinsite_scenarios(vm_migration LABEL scenarios TIMEOUT 2400 SOURCES vm_migration_test.cpp)
 twinsite_scenarios(volumes LABEL scenarios TIMEOUT 2400 SOURCES volumes_test.cpp)
+add_test(NAME cluster.quick_start COMMAND ${PROJECT_SOURCE_DIR}/lab/lab quick-start --build ${PROJECT_BINARY_DIR})
+set_tests_properties(cluster.quick_start PROPERTIES LABELS scenarios TIMEOUT 5400 RUN_SERIAL TRUE)
 
 # Wants Debian packages: `./run upgrade`.
 twinsite_scenarios(upgrade LABEL upgrade TIMEOUT 3600 SOURCES upgrade_test.cpp)
+twinsite_scenarios(upgrade_release LABEL upgrade-release TIMEOUT 3600 SOURCES upgrade_release_test.cpp empty_lab.cpp)
+set_property(SOURCE upgrade_release_test.cpp PROPERTY COMPILE_DEFINITIONS TWINSITE_VERSION="${PROJECT_VERSION}"
+                    TWINSITE_UPGRADE_PAGE="${PROJECT_SOURCE_DIR}/docs/admin/upgrade.md")
 
 # Four nodes and one LUN, label "moves": `./run moves`.
 add_library(twinsite_moves_lab STATIC moves_lab.cpp)
