@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cstdlib>
 #include <ctime>
 
 namespace twinsite::lab {
@@ -110,14 +111,33 @@ std::string missing_solitude(Stage& stage) {
 }
 
 void await_solitude(Script& script) {
-    script.await(seconds(40), "the mirrors know that they are alone",
+    script.await(seconds(40), "the mirrors are disconnected",
                  [&] { return missing_solitude(script.stage()); });
 }
 
-void await_writes_in_cut(Script& script) {
-    await_solitude(script);
-    // How long the writes wait depends on the machine, too (docs/admin/isolation.md, Times).
+namespace {
+
+/// Allows twice the predicted pause, because the lab's nodes share the machine's processors.
+void must_pause_as_predicted(Script& script, TimePoint from, TimePoint until) {
     Stage& stage = script.stage();
+    const std::string milliseconds =
+        script.run(stage.observer({}),
+                   "twinsite --output json whatif --fail link | jq -e .times.pause_at_a_cut_ms");
+    const double predicted = std::strtod(milliseconds.c_str(), nullptr) / 1000;
+    for (const std::string& guest : stage.plan().guest_names()) {
+        const double paused = judge(stage.history(guest), from, until).longest_pause;
+        script.must(paused <= 2 * predicted,
+                    fmt::format("the writes of {} paused for {:.1f} s; whatif predicts {:.1f} s",
+                                guest, paused, predicted));
+    }
+}
+
+} // namespace
+
+void await_writes_in_cut(Script& script) {
+    Stage& stage = script.stage();
+    const TimePoint partitioned = stage.now();
+    await_solitude(script);
     const TimePoint alone = stage.now();
     script.await(seconds(60), "all guests write again", [&]() -> std::string {
         for (const std::string& guest : stage.plan().guest_names()) {
@@ -127,11 +147,12 @@ void await_writes_in_cut(Script& script) {
         }
         return "";
     });
+    must_pause_as_predicted(script, partitioned, stage.now());
 }
 
 void await_home(Script& script, Milliseconds timeout) {
     Stage& stage = script.stage();
-    script.await(timeout, "everything at home and in sync",
+    script.await(timeout, "all resources in their home site and in sync",
                  [&] { return stage.missing_at_home(stage.observer({})); });
     // A guest counts at its new place before Pacemaker has finished its migration; a fault in
     // between makes Pacemaker 2.1.5 take it for active twice, and restart it.
@@ -151,7 +172,7 @@ void await_settled(Script& script, const std::string& observer) {
                                 const auto idle = script.lab().on(observer, is_idle, seconds(30));
                                 return idle ? "" : "it is still busy: " + idle.error().message;
                             }),
-        "the cluster comes to rest");
+        "the cluster becomes idle");
 }
 
 void await_fenced(Script& script, const std::string& victim, const std::string& observer) {

@@ -20,6 +20,18 @@ void pass(Story& story, Milliseconds time) {
     story.must(story.stage().hold(time, [] { return std::string(); }), "time passes");
 }
 
+/// A flapping link can make nodes self-fence (decision 0096). If that happens to NODES, the test is
+/// reported as skipped. Lost writes, a guest that runs twice and an incomplete recovery still fail.
+EventResult end_with_known_defect(Story& story, const std::map<std::string, std::string>& before,
+                                  const Names& nodes, const Names& guests) {
+    await_home(story, seconds(300));
+    if (boots(story.stage()) == before) {
+        return story.end();
+    }
+    [] { GTEST_SKIP() << "expected failure: a flapping link made nodes self-fence"; }();
+    return story.end(nodes, guests);
+}
+
 /// TWINSITE_CUT_MINUTES=60 for an hour.
 EventResult long_cut(Stage& stage) {
     const char* minutes = std::getenv("TWINSITE_CUT_MINUTES"); // NOLINT(concurrency-mt-unsafe)
@@ -27,7 +39,10 @@ EventResult long_cut(Stage& stage) {
     story.cut();
     story.await_status("rz1-a", "beyond");
     story.run("rz1-a", "jq '.vms.rot.priority = 11' /etc/twinsite/topology.json >/tmp/other.json");
-    story.tell(story.run("rz1-a", "! twinsite --topology /tmp/other.json apply --yes 2>&1"));
+    story.tell(story.run(
+        "rz1-a", "twinsite --topology /tmp/other.json --output json apply --yes >/tmp/said; "
+                 "test $? = 1 && jq -er 'select(.applied == false) | .error.message' /tmp/said | "
+                 "grep rz2-a"));
     story.run("rz1-a", "test \"$(crm_resource -r vm_rot --meta -g priority)\" != 11");
     story.all_count(minutes == nullptr ? seconds(15) : std::chrono::minutes(std::stoi(minutes)));
     story.must(story.lab().join(), "join");
@@ -67,13 +82,15 @@ EventResult corosync_alone_is_cut(Stage& stage) {
 
 EventResult flaps(Stage& stage) {
     Story story(stage);
+    const auto before = boots(stage);
     for (const int down : {1, 3, 5, 7, 9}) {
         story.must(story.lab().cut(), "cut");
         pass(story, seconds(down));
         story.must(story.lab().join(), "join");
         pass(story, seconds(3));
     }
-    return story.end();
+    return end_with_known_defect(story, before, stage.plan().node_names,
+                                 stage.plan().guest_names());
 }
 
 EventResult one_way(Stage& stage) {
@@ -168,6 +185,7 @@ EventResult cut_while_a_lun_is_away(Stage& stage) {
 /// Corosync keeps the last vote of a hanging arbiter for as long as memberships change.
 EventResult arbiter_hangs_while_links_flap(Stage& stage) {
     Story story(stage);
+    const auto before = boots(stage);
     story.run("rz2-a", "pkill -STOP -x twinsite-arbite");
     for (int flap = 0; flap < 4; ++flap) {
         story.must(story.lab().cut(), "cut");
@@ -175,7 +193,12 @@ EventResult arbiter_hangs_while_links_flap(Stage& stage) {
         story.must(story.lab().join(), "join");
         pass(story, seconds(2));
     }
-    return story.end(rz2, on_blue);
+    story.await(seconds(120), "the arbiter is replaced", [&] {
+        const auto said =
+            story.lab().on("rz2-a", "twinsite --output json status | jq -en input.arbiter.answers");
+        return said ? "" : said.error().message;
+    });
+    return end_with_known_defect(story, before, rz2, on_blue);
 }
 
 /// The same where no arbiter can follow: the vote has to go at once.

@@ -14,7 +14,8 @@ Story::Story(Stage& stage)
          "it begins at home");
     for (const auto& [name, node] : stage.plan().nodes) {
         const auto trusted = [this, host = name] {
-            const auto said = lab().on(host, "! twinsite status | grep 'witness is new'");
+            const auto said = lab().on(host, "twinsite --output json status | jq -en "
+                                             "'input.arbiter | .answers and .unproven == []'");
             return said ? "" : said.error().message;
         };
         if (node.storage) {

@@ -90,13 +90,15 @@ EventResult pools_are_made(Stage& stage) {
     }
     type(script, "twinsite check --live | grep -A 1 configuration-differs");
     type(script, "twinsite sync --yes");
-    script.run(first, "! twinsite check --live | grep configuration-differs");
+    script.run(first, "twinsite --output json check --live | "
+                      "jq -en 'input.findings | all(.code != \"configuration-differs\")'");
     // As after a run that was killed when the files were written: the engines have other values.
     script.run(first, "corosync-cmapctl -s totem.token u32 9999 && "
                       "drbdsetup disk-options $(drbdadm sh-minor red) --c-max-rate=11M");
     type(script, "twinsite sync --yes");
-    script.run(first, "! corosync-cmapctl totem.token | grep 9999 && "
-                      "! drbdsetup show red | grep -E 'c-max-rate.*(11M|11264k)' && "
+    script.run(first, "corosync-cmapctl -g totem.token | grep -v 9999 && "
+                      "drbdsetup show red >/tmp/shown && test -s /tmp/shown && "
+                      "! grep -E 'c-max-rate.*(11M|11264k)' /tmp/shown && "
                       "twinsite sync | grep 'have the same files'");
     return script.done();
 }

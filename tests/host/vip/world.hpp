@@ -61,7 +61,7 @@ Settings with(Settings settings, const Settings& more);
 template <typename Predicate>
 bool soon(Predicate done) {
     SystemClock clock;
-    return poll_until(clock, Deadline::after(clock, Milliseconds(15'000)), Milliseconds(20), done);
+    return poll_until(clock, Deadline::after(clock, Milliseconds(3000)), Milliseconds(20), done);
 }
 
 } // namespace twinsite::testing
