@@ -98,7 +98,7 @@ TEST_F(Rehearsal, a_guest_image_is_refused_unless_a_bios_boots_it) {
         return image ? "" : image.error().message;
     };
     EXPECT_THAT(why("QFI\xfb" + std::string(600, 'x')), HasSubstr("qemu-img convert"));
-    EXPECT_THAT(why(""), HasSubstr("no raw disk image"));
+    EXPECT_THAT(why(""), HasSubstr("not a BIOS-bootable raw disk image"));
     EXPECT_THAT(why(std::string(510, '\0') + "\x55\xaa"), HasSubstr("BIOS"));
     EXPECT_EQ(why(std::string(510, 'x') + "\x55\xaa"), "");
     EXPECT_EQ(guest_image(options, topology).value().value().vms.size(), topology.vms.size());
