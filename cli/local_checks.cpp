@@ -153,16 +153,21 @@ std::vector<site::Finding> check_sbd_here(const site::Topology& topology, const 
     if (!is_member(topology, node)) {
         return {};
     }
+    const auto seconds = sbd_timeout_here(root);
+    return seconds ? site::check_sbd(topology, node, *seconds) : std::vector<site::Finding>();
+}
+
+Result<std::optional<std::int64_t>> sbd_timeout_here(const std::filesystem::path& root) {
     std::optional<std::int64_t> seconds;
     for (const char* file : {"etc/sysconfig/sbd", "etc/default/sbd"}) {
         const auto text = read_file(root / file);
         if (text) {
             seconds = watchdog_timeout(*text);
         } else if (text.error().kind != ErrorKind::not_found) {
-            return {};
+            return fail(text.error());
         }
     }
-    return site::check_sbd(topology, node, seconds);
+    return seconds;
 }
 
 std::vector<site::Finding> check_fencing_secrets_here(const site::Topology& topology,

@@ -1,6 +1,7 @@
 // What `check` can see only on the host where it runs: the files and settings of its engines.
 #pragma once
 
+#include <twinsite/base/result.hpp>
 #include <twinsite/site/check.hpp>
 #include <twinsite/site/finding.hpp>
 #include <twinsite/site/topology.hpp>
@@ -21,6 +22,9 @@ std::vector<site::Finding> check_corosync_here(const site::Topology& topology,
 /// read. ROOT is "/" except in tests.
 std::vector<site::Finding> check_sbd_here(const site::Topology& topology, const std::string& node,
                                           const std::filesystem::path& root = "/");
+
+/// SBD_WATCHDOG_TIMEOUT of this host in seconds; nothing when sbd is not configured.
+Result<std::optional<std::int64_t>> sbd_timeout_here(const std::filesystem::path& root = "/");
 
 /// fencing-secret-missing. NODE must be this host; nothing is said where it is no node of the
 /// topology, or where this user may not read passwords.
