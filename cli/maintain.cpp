@@ -31,6 +31,21 @@ Step work_on(const std::string& node, const std::string& command) {
             .program = {.argv = std::move(argv), .input = {}, .timeout = longest_work}};
 }
 
+/// Refuses what a shell would interpret, before a node is drained for it.
+Status check_plain_command(const std::string& command) {
+    const auto words = split(command);
+    if (words.empty() && !command.empty()) {
+        return fail(ErrorKind::invalid_config, "--each needs a command");
+    }
+    if (command.find_first_of("|&;<>`$'\"\n") != std::string::npos ||
+        (!words.empty() && words.front().find('=') != std::string::npos)) {
+        return fail(ErrorKind::invalid_config,
+                    "--each runs one program without a shell, so operators, quotes and variables "
+                    "do not work: put the commands in a script on each node, and pass its path");
+    }
+    return {};
+}
+
 Step reboot_of(const std::string& node) {
     return {
         .node = node, .what = "reboot", .program = {.argv = {"systemctl", "reboot"}, .input = {}}};
@@ -112,6 +127,9 @@ void show_plan(const Progress& progress, const site::Topology& topology,
 } // namespace
 
 Exit run_maintain(const Options& options, const MaintainOptions& maintain) {
+    if (const auto plain = check_plain_command(maintain.command); !plain) {
+        return report(options, plain.error(), Exit::usage);
+    }
     const auto loaded = load(options);
     if (!loaded.topology) {
         return loaded.exit;

@@ -22,14 +22,21 @@ constexpr seconds interval{2};
 /// Live migrations and moves of LUNs.
 constexpr unsigned to_move_s = 900;
 
-/// Linux makes a new one at each boot; "" when NODE does not answer.
-std::string boot_id(Machines& machines, const std::string& node) {
+/// Linux makes a new one at each boot.
+Result<std::string> boot_id(Machines& machines, const std::string& node) {
     const auto said = machines.run({.node = node,
-                                    .what = "ask since when it runs",
+                                    .what = "read the boot ID",
                                     .program = {.argv = {"cat", "/proc/sys/kernel/random/boot_id"},
                                                 .input = {},
                                                 .timeout = Milliseconds(10000)}});
-    return said && said->ok() ? std::string(trim(said->out)) : "";
+    if (!said) {
+        return fail(said.error());
+    }
+    if (!said->ok() || trim(said->out).empty()) {
+        return fail(ErrorKind::protocol, fmt::format("{}: cannot read the boot ID: {}", node,
+                                                     printable(said->error_text(), 200)));
+    }
+    return std::string(trim(said->out));
 }
 
 /// Nothing brings that one back but a hand.
@@ -95,10 +102,7 @@ Status Rolling::reboot(const std::string& node, const deploy::Step& start) {
     if (topology_.node(node)->storage) {
         TRY(drain(node, Service::none)); // refused, should it have the last good copy by now
     }
-    const std::string before = boot_id(machines_, node);
-    if (before.empty()) {
-        return fail(ErrorKind::unreachable, node + " does not answer");
-    }
+    const std::string before = TRY(boot_id(machines_, node));
     machines_.progress().doing(node, start.what);
     const auto started = machines_.run(start); // a node that goes down may cut its own answer off
     if (started && !started->ok()) {
@@ -107,14 +111,18 @@ Status Rolling::reboot(const std::string& node, const deploy::Step& start) {
                                 started->exit_code, printable(started->error_text(), 200)));
     }
     SystemClock clock;
+    Result<std::string> now;
     const bool back = poll_until(clock, Deadline::after(clock, wait_), interval, [&] {
-        const std::string now = boot_id(machines_, node);
-        return !now.empty() && now != before;
+        now = boot_id(machines_, node);
+        return now && *now != before;
     });
     return back ? Status()
                 : fail(ErrorKind::timeout,
-                       fmt::format("{} did not boot anew within {} s", node,
-                                   std::chrono::duration_cast<seconds>(wait_).count()));
+                       fmt::format("{} did not reboot within {} s ({})", node,
+                                   std::chrono::duration_cast<seconds>(wait_).count(),
+                                   !now       ? now.error().message
+                                   : !started ? started.error().message
+                                              : "its boot ID is unchanged"));
 }
 
 Status Rolling::visit(const std::string& node, const std::function<Status()>& work) {

@@ -127,11 +127,12 @@ std::string why_not_reloadable(std::string_view old, std::string_view wanted) {
         // A node that goes takes all of its lines with it.
         const bool gone = is_node && !after.contains(key.substr(0, key.find('.')) + ".nodeid");
         if (fixed && !gone && (now == after.end() || now->second != value)) {
-            return fmt::format("corosync.conf changes {} from \"{}\" to \"{}\", which it reads at "
-                               "its start only: put the cluster into maintenance-mode, and restart "
-                               "Corosync on all nodes",
-                               key, printable(value),
-                               now == after.end() ? "" : printable(now->second));
+            return fmt::format(
+                "corosync.conf changes {} from \"{}\" to \"{}\", which Corosync reads only at "
+                "startup; no file was written. Set maintenance-mode=true, stop Pacemaker and "
+                "Corosync on all nodes, run \"twinsite sync --yes\", start them again, and set "
+                "maintenance-mode=false",
+                key, printable(value), now == after.end() ? "" : printable(now->second));
         }
     }
     return {};
