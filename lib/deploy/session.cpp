@@ -1,5 +1,7 @@
 // A request is a verb and its arguments. An answer is "ok" and the result, or "error", the number
 // of its kind and its message.
+#include "lib/deploy/protocol.hpp"
+
 #include <twinsite/base/file.hpp>
 #include <twinsite/base/text.hpp>
 #include <twinsite/deploy/session.hpp>
@@ -50,10 +52,21 @@ public:
 private:
     [[nodiscard]] Deadline after(Milliseconds time) const { return Deadline::after(clock_, time); }
 
+    /// "version OLDEST NEWEST RELEASE"; protocol 1 has no arguments.
+    [[nodiscard]] Result<Message> greet(const Message& request) const {
+        if (request.size() < 4) {
+            return Message{protocol_1_version};
+        }
+        const auto oldest = static_cast<int>(TRY(parse_integer(request[1], 1, INT32_MAX)));
+        const auto newest = static_cast<int>(TRY(parse_integer(request[2], 1, INT32_MAX)));
+        const int protocol = TRY(negotiate({oldest, newest, request[3]}, version_));
+        return Message{version_, std::to_string(protocol)};
+    }
+
     Result<Message> answer_to(const Message& request) {
         const std::string& verb = request.front();
         if (verb == "version") {
-            return Message{version_};
+            return greet(request);
         }
         if (verb == "run" && request.size() > 3) {
             return execute({request.begin() + 3, request.end()}, request[2],
@@ -157,12 +170,22 @@ Session::~Session() {
 Result<Session> Session::open(std::string name, const Words& argv, std::string_view version) {
     auto dialogue = TRY(process::Dialogue::open({argv, {}, {}}));
     Session session(std::move(name), std::move(dialogue));
-    const Message theirs = TRY(session.ask({"version"}));
-    if (theirs != Message{std::string(version)}) {
-        return fail(ErrorKind::conflict,
-                    fmt::format("{} has twinsite {}, this host has {}: install the same on both",
-                                session.name(), printable(join(theirs, " ")), version));
+    const Message theirs =
+        TRY(session.ask({"version", std::to_string(oldest_protocol),
+                         std::to_string(newest_protocol), std::string(version)}));
+    if (theirs == Message{protocol_1_version}) {
+        return session;
     }
+    const auto protocol =
+        parse_integer(theirs.size() < 2 ? "" : theirs[1], oldest_protocol, newest_protocol);
+    if (!protocol) {
+        return fail(ErrorKind::conflict,
+                    fmt::format("{} has twinsite {}, which is incompatible with {} on this host: "
+                                "upgrade the older one",
+                                session.name(), printable(theirs.empty() ? "?" : theirs.front()),
+                                version));
+    }
+    session.protocol_ = static_cast<int>(*protocol);
     return session;
 }
 

@@ -20,8 +20,8 @@ public:
     using Words = std::vector<std::string>;
     static constexpr Milliseconds usual_timeout{120000};
 
-    /// ARGV starts the far end, which NAME stands for in messages. VERSION: of twinsite, the same
-    /// at both ends. Errors: unreachable, timeout; conflict for another version.
+    /// ARGV starts the far end, which NAME stands for in messages. VERSION: of twinsite, for
+    /// messages. Errors: unreachable, timeout; conflict without a common protocol version.
     static Result<Session> open(std::string name, const Words& argv, std::string_view version);
     Session(const Session&) = delete;
     Session& operator=(const Session&) = delete;
@@ -31,6 +31,8 @@ public:
     ~Session();
 
     [[nodiscard]] const std::string& name() const { return name_; }
+    /// The negotiated protocol version: 1 with release 0.1.0.
+    [[nodiscard]] int protocol() const { return protocol_; }
 
     /// What it prints. An exit code other than 0 is an error.
     Result<std::string> run(Words argv, const std::string& input = {},
@@ -60,6 +62,7 @@ private:
 
     std::string name_;
     std::unique_ptr<process::Dialogue> dialogue_;
+    int protocol_ = 1;
 };
 
 /// For all that was deferred, together.
