@@ -2,15 +2,23 @@
 // missing, so one that was interrupted is run again.
 #include "cli/command.hpp"
 #include "cli/commands.hpp"
+#include "cli/fleet.hpp"
 #include "cli/live.hpp"
 #include "cli/machines.hpp"
 #include "cli/rolling.hpp"
 #include "cli/running_copies.hpp"
+#include "cli/setup/certificates.hpp"
+#include "cli/setup/stages.hpp"
+#include "cli/vm/domains.hpp"
+#include "cli/vm/hosts.hpp"
 
+#include <twinsite/base/file.hpp>
 #include <twinsite/base/text.hpp>
+#include <twinsite/cluster/configuration.hpp>
 #include <twinsite/deploy/node_files.hpp>
 #include <twinsite/deploy/plan.hpp>
 #include <twinsite/deploy/preflight.hpp>
+#include <twinsite/deploy/requirements.hpp>
 #include <twinsite/site/check.hpp>
 #include <twinsite/site/site_map.hpp>
 
@@ -38,6 +46,14 @@ std::int64_t now_ms() {
         .count();
 }
 
+Step power_cycle(const std::string& node) {
+    return {.node = own_name(),
+            .what = fmt::format("switch {} off and on", node),
+            .program = {.argv = {"stonith_admin", "--reboot", node, "--timeout", "120"},
+                        .input = {},
+                        .timeout = Milliseconds(180000)}};
+}
+
 class Deployment {
 public:
     Deployment(const Options& options, const DeployOptions& how, const site::Topology& topology)
@@ -47,13 +63,16 @@ public:
         , named_(how.use_disks.begin(), how.use_disks.end())
         , machines_(options, topology) {}
 
-    Exit run() {
+    Exit run(DeployUntil until) {
         if (const auto collected = machines_.collect_files(); !collected) {
             return report(options_, collected.error(), Exit::usage);
         }
         machines_.look(Machines::Scope::everything);
         if (const auto fit = judge(); !fit) {
             return report(options_, fit.error(), Exit::findings);
+        }
+        if (until == DeployUntil::checked) {
+            return Exit::fine;
         }
         if (!how_.yes) {
             const auto shown = show_plan();
@@ -83,7 +102,7 @@ public:
         const Exit applied = run_apply(
             options_,
             {.consent = {.yes = true, .allow_restarts = new_cluster, .wait_s = settle_s}});
-        if (applied != Exit::fine) {
+        if (applied != Exit::fine || until == DeployUntil::applied) {
             return applied;
         }
         if (const auto tested = how_.test_fencing ? test_fencing() : Status(); !tested) {
@@ -110,13 +129,58 @@ private:
 
     [[nodiscard]] bool is_addition() const { return bool(how_.commit_addition); }
 
+    [[nodiscard]] std::map<std::string, site::Xml> domains() const {
+        std::map<std::string, site::Xml> all;
+        for (const site::Vm& vm : topology_.vms) {
+            if (auto domain = cluster::parse_xml(read_file(vm.config).value_or(""))) {
+                all.emplace(vm.name, *std::move(domain));
+            }
+        }
+        return all;
+    }
+
+    Status set_up_migration() {
+        if (migration_steps_.empty()) {
+            return {};
+        }
+        TRY(machines_.take(migration_steps_));
+        machines_.progress().doing(own_name(), "test the connections for live migration");
+        std::map<std::string, deploy::Errand> errands;
+        for (const site::Node& node : topology_.nodes) {
+            errands[node.name].look.emplace().hypervisors =
+                deploy::questions_for(topology_, node).hypervisors;
+        }
+        for (const auto& [node, answer] : ask_each(errands, to_form)) {
+            const std::string& problem =
+                answer ? answer->report.migration_error : answer.error().message;
+            if (!problem.empty()) {
+                machines_.progress().show({deploy::migration_warning(node, problem)});
+            }
+        }
+        return {};
+    }
+
     Status judge() {
         std::vector<deploy::Check> checks;
         for (const auto& [node, why] : machines_.silent()) {
             checks.push_back({node, "ssh", Verdict::error, why});
         }
-        const auto more = deploy::preflight(topology_, machines_.reports(), now_ms(), named_);
-        checks.insert(checks.end(), more.begin(), more.end());
+        const deploy::Reports& reports = machines_.reports();
+        const auto add = [&](const auto& more) {
+            checks.insert(checks.end(), more.begin(), more.end());
+        };
+        add(deploy::preflight(topology_, reports, now_ms(), named_));
+        // A new LUN or VM is no reason to restart libvirtd; a new node is.
+        if (machines_.silent().empty() &&
+            (!is_addition() || !deploy::service_steps(topology_, reports).empty())) {
+            migration_steps_ =
+                TRY(plan_migration_setup(machines_, topology_, deploy::Renewal::when_due));
+        }
+        if (!migration_steps_.empty()) { // set_up_migration() tests the connections again
+            std::erase_if(checks, [](const auto& each) { return each.subject == "migration"; });
+        }
+        add(deploy::migration_checks(topology_, reports, now_ms() / 1000));
+        add(deploy::check_requirements(topology_, reports, domains()));
         if (is_addition()) {
             std::erase_if(checks, [](const auto& each) { return each.verdict == Verdict::fine; });
         }
@@ -151,11 +215,7 @@ private:
 
     Status show_plan() {
         const Progress& progress = machines_.progress();
-        const auto show = [&](const std::vector<Step>& steps) {
-            for (const Step& step : steps) {
-                progress.would(step.node, join(step.program.argv, " "));
-            }
-        };
+        const auto show = [&](const std::vector<Step>& steps) { machines_.preview(steps); };
         const auto joining = TRY(steps_to_join(machines_, topology_));
         show(deploy::sample_cluster_steps(machines_.reports()));
         for (const auto& [node, said] : machines_.reports()) {
@@ -166,8 +226,17 @@ private:
         show(deploy::pool_steps(topology_, machines_.reports()));
         show(joining);
         show(deploy::mirror_steps(topology_, machines_.reports(), named_));
+        show(migration_steps_);
         show(deploy::service_steps(topology_, machines_.reports()));
         progress.would(own_name(), "twinsite apply --yes");
+        for (const site::Node& node : topology_.nodes) {
+            if (how_.test_fencing && node.name != own_name()) {
+                progress.would(own_name(), fmt::format("twinsite drain node {} --yes", node.name));
+                show({power_cycle(node.name)});
+                progress.would(own_name(),
+                               fmt::format("twinsite undrain node {} --yes", node.name));
+            }
+        }
         progress.end("This is what would be done. Add --yes to do it.");
         return {};
     }
@@ -181,6 +250,8 @@ private:
             TRY(machines_.take(deploy::fencing_steps(topology_, machines_.reports())));
         }
         TRY(machines_.take(deploy::mirror_steps(topology_, machines_.reports(), named_)));
+        TRY(set_up_migration());
+        TRY(define_chap_secrets(topology_));
         TRY(machines_.take(services));
         return wait_for_nodes();
     }
@@ -213,12 +284,7 @@ private:
             if (node.name == own_name()) {
                 continue;
             }
-            const Step fence{
-                .node = own_name(),
-                .what = fmt::format("switch {} off and on", node.name),
-                .program = {.argv = {"stonith_admin", "--reboot", node.name, "--timeout", "120"},
-                            .input = {},
-                            .timeout = Milliseconds(180000)}};
+            const Step fence = power_cycle(node.name);
             TRY(rolling.visit(node.name, [&] { return rolling.reboot(node.name, fence); }));
         }
         machines_.progress().end(fmt::format("Every node but {} was fenced once and came back; "
@@ -232,11 +298,16 @@ private:
     const site::Topology& topology_;
     std::set<std::string> named_;
     Machines machines_;
+    std::vector<Step> migration_steps_;
 };
 
 } // namespace
 
 Exit run_deploy(const Options& options, const DeployOptions& how) {
+    return run_deploy(options, how, DeployUntil::running);
+}
+
+Exit run_deploy(const Options& options, const DeployOptions& how, DeployUntil until) {
     const auto loaded = load(options);
     if (!loaded.topology) {
         return loaded.exit;
@@ -248,7 +319,12 @@ Exit run_deploy(const Options& options, const DeployOptions& how) {
         print_findings(options, findings);
         return Exit::findings;
     }
-    return Deployment(options, how, *loaded.topology).run();
+    // An addition has checked its own VM, and must not fail because of the others.
+    if (const auto vms = how.commit_addition ? Status() : check_vms_together(*loaded.topology);
+        !vms) {
+        return report(options, vms.error(), Exit::findings);
+    }
+    return Deployment(options, how, *loaded.topology).run(until);
 }
 
 } // namespace twinsite::cli

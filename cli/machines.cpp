@@ -4,11 +4,13 @@
 #include "cli/fleet.hpp"
 
 #include <twinsite/base/text.hpp>
+#include <twinsite/deploy/migration.hpp>
 #include <twinsite/deploy/node_files.hpp>
 
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <ctime>
 #include <random>
 
 namespace twinsite::cli {
@@ -18,7 +20,7 @@ namespace {
 using deploy::Errand;
 using deploy::Step;
 
-constexpr Milliseconds look_timeout{120000};
+constexpr Milliseconds look_timeout{240000};
 constexpr Milliseconds for_ssh{30000};
 
 /// As corosync-keygen(8) makes them.
@@ -45,10 +47,43 @@ Status Machines::collect_files() {
                     fmt::format("{} is a remote node, and has not the cluster's keys: run it on {}",
                                 own_name(), topology_.members().front().name));
     }
-    const deploy::Sources sources{
-        .topology = options_.topology, .drbd_handler = TWINSITE_DRBD_HANDLER, .new_key = new_key()};
+    // Once for each process: deploy runs sync, and both must write the same.
+    static const std::string key = new_key();
+    static const std::string secret = deploy::random_hex(48);
+    const deploy::Sources sources{.topology = options_.topology,
+                                  .drbd_handler = TWINSITE_DRBD_HANDLER,
+                                  .new_key = key,
+                                  .new_mirror_secret = secret};
     for (const site::Node& node : topology_.nodes) {
         files_[node.name] = TRY(deploy::files_for(topology_, node, sources));
+    }
+    return check_new_secrets();
+}
+
+/// A secret that is missing only on this host must not replace the one that the cluster uses.
+Status Machines::check_new_secrets() {
+    std::set<std::string> paths{topology_.wire.encryption ? topology_.wire.key_file : ""};
+    for (const site::Lun& lun : topology_.luns) {
+        paths.insert(lun.mirror.secret_file);
+    }
+    for (const std::string& path : paths) {
+        if (std::error_code ignored; path.empty() || std::filesystem::exists(path, ignored)) {
+            continue;
+        }
+        new_secret_ = path;
+        std::map<std::string, Errand> errands;
+        for (const site::Node& node : topology_.members()) {
+            errands[node.name].run = {.argv = {"test", "-e", path}, .input = {}};
+            errands[node.name].look.emplace();
+        }
+        for (const auto& [node, answer] : ask_each(errands, look_timeout)) {
+            if (answer && answer->output.ok() && answer->report.cluster == topology_.cluster) {
+                return fail(ErrorKind::conflict,
+                            fmt::format("{0} is missing on this host, but {1} has it: run this "
+                                        "command there, or copy it with \"scp -p {1}:{0} {0}\"",
+                                        path, node));
+            }
+        }
     }
     return {};
 }
@@ -64,7 +99,9 @@ void Machines::look(Scope scope) {
             questions.addresses.clear();
             questions.hypervisors.clear();
         }
-        questions.files = files_.at(node.name);
+        questions.inventory = scope == Scope::everything;
+        questions.libvirt = node.compute && scope != Scope::storage;
+        questions.files = files_[node.name];
         errands[node.name] = {.write = {}, .run = {}, .look = std::move(questions)};
     }
     reports_.clear();
@@ -93,6 +130,11 @@ const deploy::NodeFile* Machines::file(const std::string& node, const std::strin
 }
 
 Status Machines::write_files() {
+    if (!new_secret_.empty() && !silent_.empty()) {
+        return fail(ErrorKind::unreachable,
+                    fmt::format("{} cannot be generated while {} is unreachable", new_secret_,
+                                silent_.begin()->first));
+    }
     std::map<std::string, Errand> errands;
     for (const auto& [node, said] : reports_) {
         Errand errand;
@@ -127,10 +169,25 @@ Status Machines::write_files() {
 }
 
 Result<process::Output> Machines::run(const Step& step) {
-    auto answer = ask_one(step.node, {.write = step.files, .run = step.program, .look = {}},
-                          step.program.timeout + for_ssh);
+    Errand errand{.write = step.files, .run = {}, .look = {}};
+    if (!step.program.argv.empty()) {
+        errand.run = step.program;
+    }
+    auto answer = ask_one(step.node, errand, step.program.timeout + for_ssh);
     return answer ? Result<process::Output>(std::move(answer->output))
                   : fail(answer.error().in(fmt::format("{}: {}", step.node, step.what)));
+}
+
+void Machines::preview(const std::vector<Step>& steps) const {
+    for (const Step& step : steps) {
+        if (!step.program.argv.empty()) {
+            progress_.would(step.node, join(step.program.argv, " "));
+            continue;
+        }
+        for (const deploy::NodeFile& file : step.files) {
+            progress_.would(step.node, "write " + file.path);
+        }
+    }
 }
 
 Status Machines::take(const std::vector<Step>& steps) {
@@ -165,6 +222,8 @@ NodeComparison compare_nodes(const Options& options, const site::Topology& topol
     result.findings = deploy::check_files(machines.reports());
     const auto clocks = deploy::check_clocks(machines.reports());
     result.findings.insert(result.findings.end(), clocks.begin(), clocks.end());
+    std::ranges::move(deploy::check_certificates(topology, machines.reports(), std::time(nullptr)),
+                      std::back_inserter(result.findings));
     return result;
 }
 

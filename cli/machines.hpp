@@ -29,7 +29,8 @@ public:
     /// to be copied is not here.
     Status collect_files();
 
-    /// Each includes those before it. The last tries every address and libvirt of the other nodes.
+    /// All compare the files. `files` adds the certificates, `storage` the disks and mirrors, and
+    /// `everything` both, the inventory, and the connections to the other nodes.
     enum class Scope { files, storage, everything };
     /// Ask every node at the same time. Those that did not answer are in silent() afterwards.
     void look(Scope scope);
@@ -42,6 +43,8 @@ public:
     Status write_files();
     /// One after the other; the first that fails ends it.
     Status take(const std::vector<deploy::Step>& steps);
+    /// Shows what take() would do.
+    void preview(const std::vector<deploy::Step>& steps) const;
     /// Its output, whatever the exit code.
     Result<process::Output> run(const deploy::Step& step);
     [[nodiscard]] const deploy::NodeFile* file(const std::string& node,
@@ -49,18 +52,21 @@ public:
     [[nodiscard]] const Progress& progress() const { return progress_; }
 
 private:
+    Status check_new_secrets();
+
     const Options& options_;
     const site::Topology& topology_;
     Progress progress_;
     std::map<std::string, std::vector<deploy::NodeFile>> files_;
     deploy::Reports reports_;
     std::map<std::string, std::string> silent_;
+    std::string new_secret_; ///< the path of a secret that was generated; "" for none
 };
 
 // The nodes against each other, over ssh.
 
 struct NodeComparison {
-    std::vector<site::Finding> findings; ///< configuration-differs, clock-differs
+    std::vector<site::Finding> findings; ///< about files, clocks and certificates
     std::vector<std::string> left_out;   ///< a sentence for each node that was not asked, and why
 };
 

@@ -96,9 +96,13 @@ Result<std::string> with_ids(std::string text, const site::Topology& topology,
     return text;
 }
 
+Step forgetting(const std::string& node) {
+    return step(own_name(), fmt::format("remove {} from Pacemaker", node),
+                {"crm_node", "--force", "--remove", node});
+}
+
 Status forget(Machines& machines, const std::string& node) {
-    return machines.take(
-        {step(own_name(), "forget " + node, {"crm_node", "--force", "--remove", node})});
+    return machines.take({forgetting(node)});
 }
 
 /// It runs nothing any more: its services end there, and the others forget it.
@@ -221,7 +225,9 @@ Exit run_node_remove(const Options& options, const RemoveNodesOptions& remove) {
         if (state == nullptr) {
             continue; // an earlier run took it out
         }
-        if (const Exit emptied = empty(options, name, remove.yes); emptied != Exit::fine) {
+        // A preview exits with `findings` when it has something to show.
+        if (const Exit emptied = empty(options, name, remove.yes);
+            emptied != Exit::fine && (remove.yes || emptied != Exit::findings)) {
             return emptied;
         }
         if (!remove.yes || topology.node(name)->remote) {
@@ -232,7 +238,13 @@ Exit run_node_remove(const Options& options, const RemoveNodesOptions& remove) {
         }
     }
     if (!remove.yes) {
-        return Exit::fine;
+        for (const std::string& name : remove.names) {
+            machines.preview({deploy::leaving_step(topology, name), forgetting(name)});
+        }
+        machines.progress().end(
+            fmt::format("{} would be removed from the cluster and from {}. Add --yes to do it.",
+                        join(remove.names, ", "), options.topology));
+        return Exit::findings;
     }
     return forget_for_good(options, machines, remove, take_away(options, topology, removal, true));
 }

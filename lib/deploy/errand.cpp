@@ -1,4 +1,5 @@
 #include "lib/deploy/look.hpp"
+#include "lib/deploy/protocol.hpp"
 
 #include <twinsite/base/file.hpp>
 #include <twinsite/base/text.hpp>
@@ -50,10 +51,8 @@ Status write(const NodeFile& file) {
     if (!path.is_absolute()) {
         return fail(ErrorKind::invalid_config, file.path + " is no absolute path");
     }
-    std::error_code error;
-    std::filesystem::create_directories(path.parent_path(), error);
-    if (error) {
-        return fail(error_from_errno(error.value(), path.parent_path().string()));
+    if (std::error_code ignored; !std::filesystem::exists(path.parent_path(), ignored)) {
+        TRY(make_state_folder(path.parent_path())); // whatever the umask, QEMU must get through
     }
     return file.group.empty() ? replace_file(path, file.content, file.mode) : write_for_group(file);
 }
@@ -83,6 +82,15 @@ Error what_ssh_says(const process::Output& output, const std::string& node) {
         return {ErrorKind::conflict, "its twinsite is older: install the same packages everywhere"};
     default:
         return {ErrorKind::internal, printable(output.error_text(), 200)};
+    }
+}
+
+/// drbdadm quotes the drbdsetup command lines that fail, or that it would run.
+void hide_shared_secrets(std::string& text) {
+    constexpr std::string_view option = "--shared-secret=";
+    for (auto at = text.find(option); at != std::string::npos; at = text.find(option, at)) {
+        at += option.size();
+        text.replace(at, text.find_first_of(" '\n", at) - at, "***");
     }
 }
 
@@ -144,10 +152,13 @@ Result<Answer> carry_out(const Errand& errand, process::CommandRunner& runner, C
         answer.output = TRY(
             runner.run({.argv = errand.run->argv, .input = errand.run->input, .environment = {}},
                        Deadline::after(clock, errand.run->timeout)));
+        hide_shared_secrets(answer.output.out);
+        hide_shared_secrets(answer.output.err);
     }
     if (errand.look && answer.output.ok()) {
         answer.report = look(*errand.look, runner, clock);
     }
+    answer.report.protocol = newest_protocol;
     return answer;
 }
 
@@ -199,18 +210,31 @@ NLOHMANN_JSON_SERIALIZE_ENUM(Copy, {{Copy::unknown, "unknown"},
 NLOHMANN_JSON_SERIALIZE_ENUM(Promoted, {{Promoted::no, "no"},
                                         {Promoted::partly, "partly"},
                                         {Promoted::yes, "yes"}})
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Questions, disks, mirrors, addresses, files, watchdog,
-                                   hypervisors)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Interface, name, bridge, addresses, alternative_names)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(StoragePool, name, free_mib)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Inventory, cpus, kvm, lacks_qemu_iscsi, lacks_tgt, interfaces,
+                                   interface_error, pools, pool_error)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(TlsFile, path, present, foreign, pem)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(TlsIdentity, key, certificate)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(TlsCredentials, service, authority, server, client, key_group)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(LibvirtReport, credentials, host_name, host_uuid,
+                                   host_uuid_configured, socket_state, socket_unit_file)
+// A question that an older caller does not know is not asked.
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(Questions, disks, mirrors, addresses, files,
+                                                watchdog, hypervisors, inventory, pools, libvirt)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(DiskReport, device, size_mib, holds, blank, missing, error)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(MirrorReport, name, copy, promoted, error)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(ReachReport, address, error)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(NodeReport, name, system, versions, time_ms, zone, memory_mib,
                                    watchdog, cluster_runs, sample_cluster, cluster, cluster_error,
                                    connected, qdevice_certificates, disks, mirrors, reach,
-                                   migration_error, differing)
+                                   migration_error, differing, inventory, libvirt, protocol)
 
 std::string to_text(const Errand& errand, std::string_view version) {
-    Json json{{"twinsite", version}, {"write", errand.write}};
+    Json json{{"twinsite", protocol_1_version},
+              {"protocol",
+               {{"oldest", oldest_protocol}, {"newest", newest_protocol}, {"release", version}}},
+              {"write", errand.write}};
     if (errand.run) {
         json["run"] = *errand.run;
     }
@@ -222,12 +246,10 @@ std::string to_text(const Errand& errand, std::string_view version) {
 
 Result<Errand> parse_errand(std::string_view text, std::string_view version) {
     return parsed<Errand>(text, [&](const Json& json) -> Result<Errand> {
-        if (const std::string other = json.at("twinsite"); other != version) {
-            return fail(ErrorKind::conflict,
-                        fmt::format("it has twinsite {}, and this host {}: install the same "
-                                    "packages on both",
-                                    version, printable(other)));
-        }
+        const Json offer = json.value("protocol", Json::object());
+        TRY(negotiate({offer.value("oldest", 1), offer.value("newest", 1),
+                       offer.value("release", json.at("twinsite").get<std::string>())},
+                      version));
         Errand errand{.write = json.at("write"), .run = {}, .look = {}};
         if (json.contains("run")) {
             errand.run = json.at("run").get<Program>();
@@ -262,9 +284,12 @@ Result<Answer> parse_answer(std::string_view text) {
                             : static_cast<ErrorKind>(kind - error_kinds.begin()),
                         error.at("message"));
         }
+        Json report{{"inventory", Inventory()}, {"libvirt", LibvirtReport()}, {"protocol", 1}};
+        report.update(json.at("report")); // protocol 1 lacks these three
+        report["protocol"] = std::min(report["protocol"].get<int>(), newest_protocol);
         return Answer{
             .output = {.exit_code = json.at("exit"), .out = json.at("out"), .err = json.at("err")},
-            .report = json.at("report")};
+            .report = report};
     });
 }
 

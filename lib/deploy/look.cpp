@@ -1,6 +1,7 @@
 #include "lib/deploy/look.hpp"
 
 #include "lib/deploy/corosync_settings.hpp"
+#include "lib/deploy/host_probe.hpp"
 
 #include <twinsite/base/bounded.hpp>
 #include <twinsite/base/file.hpp>
@@ -116,7 +117,7 @@ std::string try_hypervisors(const std::vector<std::string>& uris, process::Comma
         const auto said = runner.run({.argv = {"virsh", "--connect", uri + "?no_tty=1", "hostname"},
                                       .input = {},
                                       .environment = {{"SSH_AUTH_SOCK", ""}}},
-                                     Deadline::after(clock, timeout));
+                                     Deadline::after(clock, 3 * timeout));
         if (!said || !said->ok()) {
             return fmt::format("{}: {}", uri,
                                printable(said ? said->error_text() : said.error().message, 200));
@@ -300,6 +301,12 @@ NodeReport look(const Questions& questions, process::CommandRunner& runner, Cloc
         if (!same_content(file)) {
             report.differing.push_back(file.path);
         }
+    }
+    if (questions.inventory) {
+        report.inventory = take_inventory(questions.pools, runner, clock);
+    }
+    if (questions.libvirt) {
+        report.libvirt = probe_libvirt(runner, clock);
     }
     // Last: whoever asked compares it with the time at which the answer came.
     const auto now = std::chrono::system_clock::now();

@@ -1,8 +1,13 @@
 #include <twinsite/base/file.hpp>
 #include <twinsite/deploy/node_files.hpp>
+#include <twinsite/site/domain_edit.hpp>
 #include <twinsite/site/render.hpp>
 
 #include <fmt/format.h>
+
+#include <algorithm>
+#include <cctype>
+#include <random>
 
 namespace twinsite::deploy {
 
@@ -37,7 +42,64 @@ Status copy(std::vector<NodeFile>& files, const std::string& path, unsigned mode
     return {};
 }
 
+Result<std::string> mirror_secret(const site::Lun& lun, const std::string& new_secret) {
+    constexpr std::size_t longest = 63; // DRBD's SHARED_SECRET_MAX includes the final null byte
+    constexpr std::string_view punctuation = "+/=._-";
+    auto secret = read_secret_file(lun.mirror.secret_file);
+    if (!secret) {
+        if (secret.error().kind == ErrorKind::not_found && !new_secret.empty()) {
+            return new_secret;
+        }
+        return fail(secret.error().in("cannot read the shared secret of " + lun.name));
+    }
+    const auto allowed = [&](char each) {
+        return std::isalnum(static_cast<unsigned char>(each)) != 0 ||
+               punctuation.find(each) != std::string_view::npos;
+    };
+    if (secret->empty() || secret->size() > longest || !std::ranges::all_of(*secret, allowed)) {
+        return fail(
+            ErrorKind::invalid_config,
+            fmt::format("{}: a shared secret consists of 1 to {} letters, digits or any of {}",
+                        lun.mirror.secret_file, longest, punctuation));
+    }
+    return secret;
+}
+
+/// Every member needs them all, because it may have to render the other nodes' files.
+Status add_mirror_secrets(std::vector<NodeFile>& files, const site::Topology& topology,
+                          const std::string& new_secret) {
+    for (const site::Lun& lun : topology.luns) {
+        const std::string& path = lun.mirror.secret_file;
+        if (!path.empty() && std::ranges::count(files, path, &NodeFile::path) == 0) {
+            const std::string secret = TRY(mirror_secret(lun, new_secret));
+            files.push_back({path, read_private_file(path).value_or(secret + "\n"), private_mode});
+        }
+    }
+    return {};
+}
+
 } // namespace
+
+std::string random_hex(std::size_t digits) {
+    std::random_device random;
+    std::string text;
+    while (text.size() < digits) {
+        text += fmt::format("{:08x}", random());
+    }
+    return text.substr(0, digits);
+}
+
+Result<NodeFile> drbd_file(const site::Topology& topology, const site::Lun& lun,
+                           const std::string& handler, const std::string& new_secret) {
+    NodeFile file{.path = fmt::format("/etc/drbd.d/{}.res", lun.name), .content = {}};
+    std::string secret;
+    if (!lun.mirror.secret_file.empty()) {
+        secret = TRY(mirror_secret(lun, new_secret));
+        file.mode = private_mode;
+    }
+    file.content = site::render_drbd_resource(topology, lun, handler, secret);
+    return file;
+}
 
 std::set<std::string> fencing_secrets(const site::Topology& topology) {
     std::set<std::string> files;
@@ -59,12 +121,12 @@ Result<std::vector<NodeFile>> files_for(const site::Topology& topology, const si
     std::vector<NodeFile> files{{.path = topology_file, .content = text}};
     if (!node.remote) {
         files.push_back({.path = corosync_file, .content = site::render_corosync(topology)});
+        TRY(add_mirror_secrets(files, topology, sources.new_mirror_secret));
     }
     for (const site::Lun& lun : topology.luns) {
         if (lun.has_member(node.name)) {
             files.push_back(
-                {.path = fmt::format("/etc/drbd.d/{}.res", lun.name),
-                 .content = site::render_drbd_resource(topology, lun, sources.drbd_handler)});
+                TRY(drbd_file(topology, lun, sources.drbd_handler, sources.new_mirror_secret)));
         }
     }
     if (topology.policy.isolation != site::Isolation::keep_home && !node.remote) {
@@ -89,6 +151,10 @@ Result<std::vector<NodeFile>> files_for(const site::Topology& topology, const si
     for (const site::Vm& vm : topology.vms) {
         if (node.compute) {
             TRY(copy(files, vm.config, private_mode, "the domain XML of " + vm.name));
+            const std::string seed = site::seed_image_path(vm.name);
+            if (std::error_code ignored; std::filesystem::exists(seed, ignored)) {
+                TRY(copy(files, seed, private_mode, "the cloud-init data of " + vm.name));
+            }
         }
     }
     return files;

@@ -3,6 +3,7 @@
 #include <twinsite/base/text.hpp>
 #include <twinsite/base/vm_conventions.hpp>
 #include <twinsite/deploy/preflight.hpp>
+#include <twinsite/deploy/requirements.hpp>
 
 #include <fmt/format.h>
 
@@ -142,7 +143,7 @@ void check_disk(const std::string& subject, const Node& node, const Volume& volu
     } else if (!disk.blank) {
         say(Verdict::fine, what + ", was used before: it is resynced as a whole");
     } else {
-        say(Verdict::fine, what + ", empty");
+        say(Verdict::fine, what + ", no signatures found");
     }
 }
 
@@ -161,7 +162,14 @@ void check_disks(const Topology& topology, const Node& node, const NodeReport& r
             const std::string subject = volume.name.empty()
                                             ? "disk " + lun.name
                                             : fmt::format("disk {}/{}", lun.name, volume.name);
-            check_disk(subject, node, volume, *disk,
+            DiskReport found = *disk;
+            // After lvextend, libblkid no longer finds the metadata of a running mirror.
+            if (std::ranges::any_of(report.mirrors, [&](const MirrorReport& mirror) {
+                    return mirror.name == lun.name && mirror.copy == Copy::data;
+                })) {
+                found.holds.emplace_back("drbd");
+            }
+            check_disk(subject, node, volume, found,
                        named.contains(name_of_disk(node.name, devices[i])),
                        !volume_in_pool(topology, node.name, devices[i]).empty(), checks);
         }
@@ -184,28 +192,18 @@ void check_network(const Node& node, const NodeReport& report, std::vector<Check
                           fmt::format("{} addresses of other nodes answer", reached)});
     }
     if (!report.migration_error.empty()) {
-        checks.push_back({node.name, "migration", Verdict::warning,
-                          fmt::format("its VMs would be restarted instead of migrated (\"Live "
-                                      "migration\" in planning.md): {}",
-                                      report.migration_error)});
-    }
-}
-
-/// Those of the peers on each path of NODE's mirrors.
-void add_path_addresses(const Topology& topology, const Node& node, std::vector<std::string>& all) {
-    for (const Lun& lun : topology.luns) {
-        for (const site::MirrorPath& path : lun.mirror.paths) {
-            for (const auto& [peer, address] : path) {
-                if (lun.has_member(node.name) && peer != node.name &&
-                    std::find(all.begin(), all.end(), address) == all.end()) {
-                    all.push_back(address);
-                }
-            }
-        }
+        checks.push_back(migration_warning(node.name, report.migration_error));
     }
 }
 
 } // namespace
+
+Check migration_warning(const std::string& node, const std::string& error) {
+    return {node, "migration", Verdict::warning,
+            fmt::format("its VMs would be restarted instead of migrated (\"Live migration\" in "
+                        "deployment.md): {}",
+                        error)};
+}
 
 Status check_membership(const Topology& topology, const NodeReport& report) {
     if (!report.cluster_error.empty()) {
@@ -238,16 +236,11 @@ Questions questions_for(const Topology& topology, const Node& node) {
     const site::Migration& migration = topology.migration;
     const MigrationRoute route{migration.transport, migration.user, migration.network_suffix};
     for (const Node& other : topology.nodes) {
-        if (other.name != node.name) {
-            if (node.compute && other.compute) {
-                questions.hypervisors.push_back(route.uri("qemu", other.name, "/system"));
-            }
-            const auto addresses = other.addresses();
-            questions.addresses.insert(questions.addresses.end(), addresses.begin(),
-                                       addresses.end());
+        if (other.name != node.name && node.compute && other.compute) {
+            questions.hypervisors.push_back(route.uri("qemu", other.name, "/system"));
         }
     }
-    add_path_addresses(topology, node, questions.addresses);
+    questions.addresses = required_addresses(topology, node);
     return questions;
 }
 

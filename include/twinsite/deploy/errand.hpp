@@ -33,9 +33,9 @@ struct Answer {
     NodeReport report;
 };
 
-/// VERSION: of twinsite, the same at both ends.
+/// VERSION: of twinsite, for messages. The two ends negotiate a protocol version.
 std::string to_text(const Errand& errand, std::string_view version);
-/// Errors: protocol; conflict when the other end has another version.
+/// Errors: protocol; conflict when the two ends have no protocol version in common.
 Result<Errand> parse_errand(std::string_view text, std::string_view version);
 
 std::string to_text(const Result<Answer>& answer);

@@ -1,6 +1,8 @@
 // What a machine says of itself before, and while, it is a node of the cluster.
 #pragma once
 
+#include <twinsite/deploy/host_report.hpp>
+
 #include <cstdint>
 #include <map>
 #include <string>
@@ -26,6 +28,9 @@ struct Questions {
     std::vector<NodeFile> files;            ///< is each there, with this content?
     std::string watchdog;                   ///< a device; "" for none
     std::vector<std::string> hypervisors{}; ///< URIs of those that its guests may migrate to
+    bool inventory = false;
+    bool pools = false; ///< as part of the inventory
+    bool libvirt = false;
     bool operator==(const Questions&) const = default;
 };
 
@@ -95,6 +100,9 @@ struct NodeReport {
     std::string migration_error{}; ///< of the first of the hypervisors that it cannot connect to
     std::vector<std::string>
         differing{}; ///< paths of files that are missing, or say something else
+    Inventory inventory{};
+    LibvirtReport libvirt{};
+    int protocol = 0; ///< negotiated by send(); with 1, the two parts above are empty
     bool operator==(const NodeReport&) const = default;
 };
 

@@ -27,6 +27,9 @@ using Reports = std::map<std::string, NodeReport>;
 /// What has to be asked of NODE; the files are the caller's.
 Questions questions_for(const site::Topology& topology, const site::Node& node);
 
+/// NODE cannot connect to another node's libvirt.
+Check migration_warning(const std::string& node, const std::string& error);
+
 /// Error: the machine is, or may be, a node of another cluster, so its files must stay.
 Status check_membership(const site::Topology& topology, const NodeReport& report);
 

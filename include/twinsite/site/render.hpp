@@ -28,6 +28,9 @@ void write_cib(const Topology& topology, const std::function<void(std::string_vi
 /// /etc/drbd.d/LUN.res, in the grammar of DRBD 8.4. HANDLER is the path of twinsite's drbd-handler.
 std::string render_drbd_resource(const Topology& topology, const Lun& lun,
                                  const std::string& handler);
+/// The same with the mirror's shared SECRET, which the former omits.
+std::string render_drbd_resource(const Topology& topology, const Lun& lun,
+                                 const std::string& handler, const std::string& secret);
 
 /// /etc/corosync/corosync.conf, the same on every node.
 std::string render_corosync(const Topology& topology);

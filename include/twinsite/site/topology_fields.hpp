@@ -270,6 +270,11 @@ void describe(auto& file, MirrorOf of) {
                  "metadata writes, and a longer resync after a crash. Without it DRBD's default"});
     file.value("integrity", mirror.integrity,
                {.option = "data-integrity-alg", .help = "Checksums for all data on the wire"});
+    file.value(
+        "secret_file", mirror.secret_file,
+        {.form = Form::path,
+         .help = "File whose first line is the shared secret that authenticates the DRBD peers. "
+                 "\"deploy\" generates it if it does not exist. Default: no authentication"});
     file.value("verify_days", mirror.verify_days,
                {.high = 365,
                 .cib = "verify_days",
@@ -507,6 +512,9 @@ void describe(auto& file, Migration& migration) {
                {.words = {"", "ssh", "tls", "tcp"},
                 .cib = "migration_transport",
                 .help = "How libvirt's daemons reach each other. Without it TLS"});
+    file.value("encrypt", migration.encrypt,
+               {.cib = "migration_tls",
+                .help = "Send the guest's memory over TLS. \"deploy\" installs the certificates"});
     file.value("user", migration.user,
                {.form = Form::word, .cib = "migration_user", .help = "User of that connection"});
     file.value("network_suffix", migration.network_suffix,

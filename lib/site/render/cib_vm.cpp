@@ -29,6 +29,7 @@ Xml vm_resource(const Topology& topology, const Vm& vm, const Scores& scores) {
                {"migration_speed", number(topology.migration.speed_mib)},
                {"migration_downtime", number(topology.migration.downtime_ms)},
                {"migration_auto_converge", topology.migration.auto_converge ? "true" : ""},
+               {"migration_tls", topology.migration.encrypt ? "true" : ""},
                {"monitor_scripts", join(vm.monitor_scripts, " ")},
                {"guest_check", join(vm.guest_check, " ")},
                {"storage_loss_timeout", topology.policy.leave_without_storage ? "" : "0"},

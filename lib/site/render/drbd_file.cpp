@@ -88,6 +88,17 @@ std::string options_section(const Lun& lun) {
                                                        "        on-no-quorum suspend-io;\n");
 }
 
+bool is_all_thin(const Topology& topology, const Lun& lun) {
+    const auto thin = [&](const Replica& replica) {
+        const Node* node = topology.node(replica.node);
+        const auto parts = split(node == nullptr ? "" : node->pool, "/");
+        return parts.size() == 2 && replica.disk.starts_with("/dev/" + parts.front() + "/");
+    };
+    return std::ranges::all_of(lun.volumes, [&](const Volume& volume) {
+        return !volume.replicas.empty() && std::ranges::all_of(volume.replicas, thin);
+    });
+}
+
 /// The wire carries corosync and iSCSI too. So a resync keeps little data under way
 /// (c-fill-target), slows down while guests write (c-min-rate), and only one runs for each pair of
 /// nodes. csums-alg makes a resync skip what has the same checksum on both sides: only a strong one
@@ -105,6 +116,9 @@ std::string disk_section(const Topology& topology, const Lun& lun) {
                     "        resync-rate {}M;\n",
                     is_nine(lun) ? "" : fencing(lun), std::max<std::int64_t>(1, rate / 4), rate,
                     std::max<std::int64_t>(1, rate / 4));
+    if (is_all_thin(topology, lun)) {
+        out += "        rs-discard-granularity 65536;\n"; // a resync must not allocate zeroes
+    }
     if (lun.mirror.al_extents > 0) {
         out += fmt::format("        al-extents {};\n", lun.mirror.al_extents);
     }
@@ -197,7 +211,7 @@ std::string connection_sections(const Lun& lun, const std::vector<const Node*>& 
     return out;
 }
 
-std::string net_section(const Lun& lun) {
+std::string net_section(const Lun& lun, const std::string& secret) {
     std::string out = fmt::format("    net {{\n"
                                   "        protocol {};\n"
                                   "        ping-int {};\n"
@@ -226,6 +240,10 @@ std::string net_section(const Lun& lun) {
         out += "        sndbuf-size 10M;\n        on-congestion pull-ahead;\n"
                "        congestion-fill 8M;\n";
     }
+    if (!secret.empty()) {
+        out +=
+            fmt::format("        cram-hmac-alg sha256;\n        shared-secret \"{}\";\n", secret);
+    }
     if (lun.mirror.integrity) {
         out += "        data-integrity-alg crc32c;\n";
     }
@@ -248,12 +266,17 @@ std::string handlers_section(const Lun& lun, const std::string& handler) {
 
 std::string render_drbd_resource(const Topology& topology, const Lun& lun,
                                  const std::string& handler) {
+    return render_drbd_resource(topology, lun, handler, {});
+}
+
+std::string render_drbd_resource(const Topology& topology, const Lun& lun,
+                                 const std::string& handler, const std::string& secret) {
     std::string out = fmt::format("# /etc/drbd.d/{0}.res: LUN {0} of cluster {1}. Written by "
                                   "twinsite render; change the topology instead.\n"
                                   "resource {0} {{\n",
                                   lun.name, topology.cluster);
     out += is_nine(lun) ? options_section(lun) : "";
-    out += net_section(lun) + disk_section(topology, lun) + handlers_section(lun, handler);
+    out += net_section(lun, secret) + disk_section(topology, lun) + handlers_section(lun, handler);
     for (const Volume& volume : lun.volumes) {
         out += lun.has_named_volumes() ? volume_section(topology, lun, volume) : "";
     }
