@@ -3,10 +3,72 @@
 
 #include "cli/common_arguments.hpp"
 #include "cli/fleet.hpp"
+#include "cli/setup/certificates.hpp"
+#include "cli/setup/init.hpp"
+
+#include <memory>
 
 namespace twinsite::cli {
 
+inline void describe_init(CLI::App& app, Arguments& all) {
+    auto* init = app.add_subcommand("init", "Probe the hosts over ssh and write a first topology");
+    const auto how = std::make_shared<InitOptions>();
+    deploy::InitRequest& request = how->request;
+    const auto option = [init](const char* name, const char* type, auto& value, const char* help) {
+        return init->add_option(name, value, help)->type_name(type)->allow_extra_args(false);
+    };
+    option("--site", "SITE=HOST,...", request.sites, "A site and its hosts; once for each site");
+    option("--lun-ip", "SITE=IP", request.lun_ips,
+           "An unused address in the storage network for the site's LUN");
+    option("--pdu", "SITE=ADDRESS,...", request.pdus, "The PDUs of a site");
+    option("--outlet", "HOST=OUTLET,...", request.outlets,
+           "All outlets that feed a host; ADDRESS:OUTLET if its site has several PDUs");
+    option("--fence-user", "USER", request.snmp.user, "User name on the fence devices");
+    option("--fence-secret-file", "FILE", request.snmp.secret_file,
+           "File with mode 0600 that contains the password or SNMP community");
+    option("--snmp-version", "VERSION", request.snmp.version, "SNMP version of the PDUs")
+        ->check(CLI::IsMember({"1", "2c", "3"}))
+        ->capture_default_str();
+    option("--snmp-auth", "PROTOCOL", request.snmp.auth, "SNMPv3 authentication protocol")
+        ->capture_default_str();
+    option("--snmp-priv", "PROTOCOL", request.snmp.priv, "SNMPv3 privacy protocol")
+        ->capture_default_str();
+    option("--bmc", "HOST=ADDRESS", request.bmcs, "The BMC of a host");
+    option("--bmc-type", "TYPE", request.bmc.type, "Protocol of the BMCs")
+        ->check(CLI::IsMember({"ipmi", "redfish"}))
+        ->capture_default_str();
+    option("--bmc-user", "USER", request.bmc.user, "User name on the BMCs; default: --fence-user");
+    option("--bmc-secret-file", "FILE", request.bmc.secret_file,
+           "Password file for the BMCs; default: --fence-secret-file");
+    init->add_flag("--bmc-self-signed", request.bmc.self_signed,
+                   "Do not verify the certificates of Redfish BMCs");
+    option("--cluster", "NAME", request.cluster, "Name of the cluster")->capture_default_str();
+    option("--cluster-network", "CIDR", request.cluster_networks,
+           "A network for Corosync; default: that of the host names, then the storage network");
+    option("--pool", "HOST=VG[/THIN]", request.pools,
+           "Volume group or thin pool for the disks; default: the one with the most free space");
+    init->add_flag("--dry-run", how->dry_run, "Print the topology instead of writing it");
+    init->callback(
+        [&all, how] { all.action = [&all, how] { return run_init(all.options, *how); }; });
+}
+
+inline void describe_certificates(CLI::App& app, Arguments& all) {
+    auto* certificate =
+        app.add_subcommand("certificate", "List or renew the TLS certificates for live migration");
+    certificate->require_subcommand(1);
+    certificate->add_subcommand("list", "Show each node's certificates and when they expire")
+        ->callback([&all] { all.action = [&all] { return run_certificate_list(all.options); }; });
+    auto* renew =
+        certificate->add_subcommand("renew", "Reissue the certificates that twinsite manages");
+    const auto yes = std::make_shared<bool>(false);
+    renew->add_flag("--yes", *yes, only_shown);
+    renew->callback([&all, yes] {
+        all.action = [&all, yes] { return run_certificate_renew(all.options, *yes); };
+    });
+}
+
 inline void describe_deploy(CLI::App& app, Arguments& all) {
+    describe_init(app, all);
     auto* deploy = app.add_subcommand(
         "deploy", "Make a running cluster of machines that have the packages, over ssh");
     deploy->add_flag("--yes", all.deploy.yes, only_shown);
@@ -22,6 +84,8 @@ inline void describe_deploy(CLI::App& app, Arguments& all) {
         "sync", "Bring this node's files to all others, and have them take effect");
     sync->add_flag("--yes", all.sync_yes, only_shown);
     sync->callback([&all] { all.action = [&all] { return run_sync(all.options, all.sync_yes); }; });
+
+    describe_certificates(app, all);
 
     app.add_subcommand("on-node", "The far end of deploy and sync: an errand from stdin")
         ->group("")

@@ -1,0 +1,223 @@
+#include "cli/setup/init.hpp"
+
+#include "cli/fleet.hpp"
+#include "cli/output.hpp"
+
+#include <twinsite/base/file.hpp>
+#include <twinsite/base/table.hpp>
+#include <twinsite/base/text.hpp>
+#include <twinsite/config/topology_file.hpp>
+#include <twinsite/deploy/node_files.hpp>
+#include <twinsite/site/check.hpp>
+
+#include <fmt/format.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <nlohmann/json.hpp>
+
+namespace twinsite::cli {
+
+namespace {
+
+constexpr Milliseconds init_probe_timeout{180000};
+constexpr Milliseconds name_lookup_timeout{30000};
+
+Error topology_exists(const std::string& path) {
+    return {
+        ErrorKind::conflict,
+        fmt::format("{} already exists: remove it, or choose another file with --topology", path)};
+}
+
+Result<site::Topology> topology_from_options(deploy::InitRequest request) {
+    if (::isatty(STDIN_FILENO) == 1) {
+        request = TRY(prompt_for_missing(request));
+    }
+    for (std::string* file : {&request.snmp.secret_file, &request.bmc.secret_file}) {
+        if (!file->empty()) {
+            *file = std::filesystem::absolute(*file).lexically_normal().string();
+        }
+    }
+    site::Topology topology = TRY(deploy::requested_topology(request));
+    for (const std::string& file : deploy::fencing_secrets(topology)) {
+        if (const auto secret = read_secret_file(file); !secret) {
+            return fail(secret.error().in("the fence password must be in a file with mode 0600"));
+        }
+    }
+    return topology;
+}
+
+Result<deploy::Reports> probe_new_hosts(const site::Topology& topology) {
+    deploy::Questions questions;
+    questions.inventory = questions.pools = true;
+    std::map<std::string, deploy::Errand> requests;
+    for (const site::Node& node : topology.nodes) {
+        requests[node.name].look = questions;
+    }
+    deploy::Reports reports;
+    std::vector<std::string> failures;
+    for (auto& [node, answer] : ask_each(requests, init_probe_timeout)) {
+        if (answer) {
+            reports[node] = std::move(answer->report);
+        } else {
+            failures.push_back(answer.error().in(node).message);
+        }
+    }
+    if (!failures.empty()) {
+        return fail(ErrorKind::unreachable,
+                    "every host must be reachable as root over ssh: " + join(failures, "; "));
+    }
+    return reports;
+}
+
+/// Through getent(1), because getaddrinfo(3) has no deadline. IPv4 addresses come first, so that
+/// dual-stack hosts agree on a family.
+deploy::ResolvedNames resolve_host_names(const site::Topology& topology) {
+    process::SystemCommandRunner runner;
+    const SystemClock clock;
+    deploy::ResolvedNames resolved;
+    for (const site::Node& node : topology.nodes) {
+        const std::string output = runner
+                                       .run_ok({{"getent", "ahosts", node.name}, {}, {}},
+                                               Deadline::after(clock, name_lookup_timeout))
+                                       .value_or("");
+        auto& ips = resolved[node.name];
+        for (const std::string_view line : lines(output)) {
+            ips.emplace_back(line.substr(0, line.find(' ')));
+        }
+        std::ranges::stable_partition(
+            ips, [](const std::string& ip) { return ip.find(':') == std::string::npos; });
+    }
+    return resolved;
+}
+
+/// JSON with as many members on a line as fit.
+std::string compact_json(const Json& value, std::size_t indent = 0) {
+    constexpr std::size_t width = 100;
+    constexpr std::size_t for_key = 16;
+    if (!value.is_structured() || value.empty()) {
+        return value.dump();
+    }
+    std::vector<std::string> members;
+    std::vector<std::string> rows;
+    bool row_is_open = false;
+    for (const auto& item : value.items()) {
+        const std::string& member =
+            members.emplace_back((value.is_object() ? Json(item.key()).dump() + ": " : "") +
+                                 compact_json(item.value(), indent + 2));
+        const bool simple = indent > 0 && member.find('{') == std::string::npos;
+        if (row_is_open && simple && indent + rows.back().size() + member.size() + 5 <= width) {
+            rows.back() += ", " + member;
+        } else {
+            rows.push_back(member);
+        }
+        row_is_open = simple;
+    }
+    std::string inside = " " + join(members, ", ") + " ";
+    if (indent + for_key + inside.size() > width) {
+        const std::string margin = "\n" + std::string(indent, ' ');
+        inside = margin + "  " + join(rows, "," + margin + "  ") + margin;
+    }
+    return value.is_object() ? "{" + inside + "}" : "[" + inside + "]";
+}
+
+/// What `check` says about TEXT. An error among its findings is returned as the error.
+Result<std::vector<site::Finding>> validate_new_topology(const std::string& text) {
+    const auto loaded = TRY(config::parse_topology(text));
+    auto findings = loaded.topology ? site::check(*loaded.topology) : loaded.findings;
+    for (const site::Finding& finding : findings) {
+        if (finding.severity == site::Severity::error) {
+            return fail(ErrorKind::invalid_config,
+                        fmt::format("the topology would be invalid: {}: {}. {}", finding.where,
+                                    finding.problem, finding.remedy));
+        }
+    }
+    return findings;
+}
+
+/// link(2) never replaces a file, and publishes this one only when it is complete.
+Status create_topology_file(const std::string& path, const std::string& text) {
+    const auto directory = std::filesystem::absolute(path).parent_path();
+    if (std::error_code ignored; !std::filesystem::exists(directory, ignored)) {
+        TRY(make_state_folder(directory));
+    }
+    const std::string draft = fmt::format("{}.{}", path, deploy::random_hex(8));
+    TRY(replace_file(draft, text));
+    const int error = ::link(draft.c_str(), path.c_str()) == 0 ? 0 : errno;
+    remove_file(draft);
+    return error == 0
+               ? Status()
+               : fail(error == EEXIST ? topology_exists(path) : error_from_errno(error, path));
+}
+
+void print_new_hosts(const Options& options, const site::Topology& topology,
+                     const deploy::Reports& reports) {
+    std::vector<Row> rows{
+        {{"HOST"}, {"SITE"}, {"MEMORY"}, {"CPUS"}, {"ADDRESSES"}, {"POOL"}, {"BRIDGES"}}};
+    for (const site::Node& node : topology.nodes) {
+        const deploy::NodeReport& host = reports.at(node.name);
+        std::vector<std::string> bridges;
+        for (const deploy::Interface& interface : host.inventory.interfaces) {
+            if (interface.bridge) {
+                bridges.push_back(interface.name);
+            }
+        }
+        rows.push_back({{node.name},
+                        {node.site},
+                        {fmt::format("{} MiB", host.memory_mib)},
+                        {std::to_string(host.inventory.cpus)},
+                        {join(node.addresses(), ",")},
+                        {node.storage ? node.pool : "-"},
+                        {bridges.empty() ? "-" : join(bridges, ",")}});
+    }
+    fmt::print("{}\n", join(table_lines(rows, options.colour), "\n"));
+}
+
+Status write_first_topology(const Options& options, const InitOptions& how,
+                            const site::Topology& requested) {
+    const auto reports = TRY(probe_new_hosts(requested));
+    const auto topology = TRY(deploy::complete_topology(
+        requested, reports, resolve_host_names(requested), how.request.cluster_networks));
+    Json document = Json::parse(config::to_text(topology));
+    document.erase("corosync"); // only defaults
+    const std::string text = compact_json(document) + "\n";
+    const auto findings = TRY(validate_new_topology(text));
+    if (!how.dry_run) {
+        TRY(create_topology_file(options.topology, text));
+    }
+    if (options.json) {
+        print_json({{"file", options.topology},
+                    {"written", !how.dry_run},
+                    {"topology", document},
+                    {"findings", to_json(findings)}});
+    } else if (how.dry_run) {
+        fmt::print("{}", text);
+    } else {
+        print_new_hosts(options, topology, reports);
+        print_findings(options, findings);
+        fmt::print("Wrote {}. Next, run \"twinsite deploy\".\n", options.topology);
+    }
+    return {};
+}
+
+} // namespace
+
+Exit run_init(const Options& options, const InitOptions& how) {
+    if (std::error_code ignored;
+        !how.dry_run && std::filesystem::exists(options.topology, ignored)) {
+        return report(options, topology_exists(options.topology), Exit::findings);
+    }
+    const auto requested = topology_from_options(how.request);
+    if (!requested) {
+        return report(options, requested.error(), Exit::usage);
+    }
+    const Status done = write_first_topology(options, how, *requested);
+    if (!done) {
+        return report(options, done.error(),
+                      done.error().kind == ErrorKind::invalid_config ? Exit::usage
+                                                                     : Exit::findings);
+    }
+    return Exit::fine;
+}
+
+} // namespace twinsite::cli

@@ -1,0 +1,38 @@
+// The topology that `twinsite init` writes, from its options and the hosts' reports. Pure.
+#pragma once
+
+#include <twinsite/deploy/preflight.hpp>
+
+namespace twinsite::deploy {
+
+/// The options of `twinsite init`, as they were given.
+struct InitRequest {
+    std::string cluster = "twinsite";
+    std::vector<std::string> sites{};            ///< SITE=HOST,...
+    std::vector<std::string> lun_ips{};          ///< SITE=IP
+    std::vector<std::string> pdus{};             ///< SITE=ADDRESS,...
+    std::vector<std::string> outlets{};          ///< HOST=[ADDRESS:]OUTLET,...
+    std::vector<std::string> bmcs{};             ///< HOST=ADDRESS
+    std::vector<std::string> pools{};            ///< HOST=VG[/THIN]
+    std::vector<std::string> cluster_networks{}; ///< CIDR
+    site::Snmp snmp{
+        .user = {}, .auth = "SHA-256", .priv = "AES", .secret_file = {}, .priv_secret_file = {}};
+    site::Bmc bmc{}; ///< without an address; user and password default to those of SNMP
+};
+
+/// The sites and their hosts, and nothing else. Errors: invalid_config.
+Result<site::Topology> requested_hosts(const InitRequest& request);
+
+/// All that follows from the options alone. Errors: invalid_config.
+Result<site::Topology> requested_topology(const InitRequest& request);
+
+/// The IP addresses that each host's name resolves to.
+using ResolvedNames = std::map<std::string, std::vector<std::string>>;
+
+/// Adds roles, addresses and mirrors. REPORTS has every host, with its inventory and pools.
+/// Errors: conflict.
+Result<site::Topology> complete_topology(site::Topology topology, const Reports& reports,
+                                         const ResolvedNames& resolved,
+                                         const std::vector<std::string>& cluster_networks);
+
+} // namespace twinsite::deploy

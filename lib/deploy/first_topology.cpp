@@ -1,0 +1,245 @@
+#include "lib/deploy/subnet.hpp"
+
+#include <twinsite/base/text.hpp>
+#include <twinsite/deploy/first_topology.hpp>
+#include <twinsite/deploy/node_files.hpp>
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+namespace twinsite::deploy {
+
+namespace {
+
+/// A mirror needs a volume before the first VM has one.
+constexpr std::int64_t reserved_volume_mib = 16;
+/// Less than this is the remainder of a volume group that the operating system fills.
+constexpr std::int64_t smallest_pool_mib = 64;
+constexpr std::int64_t first_mirror_port = 7789;
+
+template <typename... Arguments>
+auto unsuitable(fmt::format_string<Arguments...> format, Arguments&&... arguments) {
+    return fail(ErrorKind::conflict, fmt::format(format, std::forward<Arguments>(arguments)...));
+}
+
+Status check_new_host(const site::Topology& topology, const site::Node& node,
+                      const NodeReport& report) {
+    const Inventory& host = report.inventory;
+    if (report.name != node.name) {
+        return unsuitable(
+            "its host name is \"{}\": use that name, or run \"hostnamectl hostname {}\" there",
+            printable(report.name), node.name);
+    }
+    if (host.cpus == 0) {
+        return unsuitable("its twinsite is too old for init: upgrade the package");
+    }
+    if (!report.cluster.empty()) {
+        return unsuitable("it already belongs to the cluster \"{}\": copy that cluster's topology, "
+                          "or use \"twinsite import\"",
+                          report.cluster);
+    }
+    TRY(check_membership(topology, report));
+    for (const std::string* error : {&host.interface_error, &host.pool_error}) {
+        if (!error->empty()) {
+            return unsuitable("{}", *error);
+        }
+    }
+    for (const HostAddress& address : addresses_of(host)) {
+        for (const site::Lun& lun : topology.luns) {
+            if (same_ip(address.ip, lun.address.ip)) {
+                return unsuitable("{} is in use on {}: choose an unused --lun-ip", address.ip,
+                                  address.interface);
+            }
+        }
+    }
+    return {};
+}
+
+/// With CHOOSE_POOL, the node gets its pool with the most free space.
+Status assign_roles(site::Node& node, const NodeReport& report, bool choose_pool) {
+    const auto& pools = report.inventory.pools;
+    const auto largest = std::ranges::max_element(pools, {}, &StoragePool::free_mib);
+    if (choose_pool && largest != pools.end() && largest->free_mib >= smallest_pool_mib) {
+        node.pool = largest->name;
+    }
+    node.storage = !node.pool.empty();
+    if (node.storage && std::ranges::count(pools, node.pool, &StoragePool::name) == 0) {
+        std::vector<std::string> known;
+        std::ranges::transform(pools, std::back_inserter(known), &StoragePool::name);
+        return unsuitable("{}", no_such("volume group or thin pool", node.pool, known));
+    }
+    node.compute = report.versions.contains("libvirt") && report.versions.contains("QEMU");
+    if (!node.compute && !node.storage) {
+        return unsuitable("it can neither run VMs nor store them: install libvirt-daemon-system "
+                          "and qemu-system-x86, or create a volume group");
+    }
+    if (node.compute) {
+        node.memory_mib = report.memory_mib;
+        node.reserve_mib =
+            std::clamp<std::int64_t>(2048, node.memory_mib / 16, node.memory_mib / 4);
+        node.cpus = report.inventory.cpus;
+    }
+    return {};
+}
+
+/// The address that NODE's name resolves to. Debian resolves a host's own name to 127.0.1.1, so
+/// the second choice is the address in the network that another host's name resolves to.
+Result<std::string> address_by_name(const site::Node& node, const Inventory& host,
+                                    const ResolvedNames& resolved) {
+    const auto addresses = addresses_of(host);
+    for (const std::string& ip : resolved.at(node.name)) {
+        if (std::ranges::any_of(addresses,
+                                [&](const auto& each) { return same_ip(each.ip, ip); })) {
+            return ip;
+        }
+    }
+    for (const auto& [other, ips] : resolved) {
+        for (const std::string& ip : ips) {
+            if (const auto address = address_next_to(host, ip)) {
+                return address->ip;
+            }
+        }
+    }
+    return unsuitable("its name does not resolve to any of its addresses: correct /etc/hosts, or "
+                      "use --cluster-network");
+}
+
+Status assign_addresses(site::Node& node, const Inventory& host, const ResolvedNames& resolved,
+                        const std::vector<std::string>& networks) {
+    for (const std::string& network : networks) {
+        const auto address = address_within(host, network);
+        if (!address) {
+            return unsuitable("it has no address in {}: correct --cluster-network", network);
+        }
+        node.cluster_addresses.push_back(address->ip);
+    }
+    if (networks.empty()) {
+        node.cluster_addresses.push_back(TRY(address_by_name(node, host, resolved)));
+    }
+    return {};
+}
+
+/// A separate storage network that all hosts are on is Corosync's second link.
+void add_storage_link(site::Topology& topology) {
+    if (std::ranges::all_of(topology.nodes, [](const site::Node& node) {
+            return !node.storage_address.empty() &&
+                   node.storage_address != node.cluster_addresses.front();
+        })) {
+        for (site::Node& node : topology.nodes) {
+            node.cluster_addresses.push_back(node.storage_address);
+        }
+    }
+}
+
+/// The storage node of SITE with the most free space.
+Result<const site::Node*> replica_host(const site::Topology& topology, const Reports& reports,
+                                       const std::string& site) {
+    const site::Node* best = nullptr;
+    std::int64_t most = smallest_pool_mib - 1;
+    bool compute = false;
+    for (const site::Node& node : topology.nodes) {
+        compute |= node.site == site && node.compute;
+        for (const StoragePool& pool : reports.at(node.name).inventory.pools) {
+            if (node.site == site && pool.name == node.pool && pool.free_mib > most) {
+                best = &node;
+                most = pool.free_mib;
+            }
+        }
+    }
+    if (!compute) {
+        return unsuitable("no host in {} can run VMs: install libvirt-daemon-system, "
+                          "qemu-system-x86 and qemu-block-extra",
+                          site);
+    }
+    if (best == nullptr) {
+        return unsuitable("no host in {} has an LVM volume group with free space: create one with "
+                          "\"vgcreate vg0 DEVICE\"",
+                          site);
+    }
+    return best;
+}
+
+Status add_first_replica(site::Lun& lun, const site::Node& node, const NodeReport& report) {
+    const auto address = address_next_to(report.inventory, lun.address.ip);
+    if (!address) {
+        return unsuitable("{} has no interface in the network of {}: --lun-ip must be in a network "
+                          "that spans both sites",
+                          node.name, lun.address.ip);
+    }
+    const auto module = report.versions.find("DRBD");
+    const std::string drbd =
+        module != report.versions.end() && module->second.starts_with("9.") ? "9" : "8.4";
+    site::Volume& volume = lun.volumes.front();
+    if (volume.replicas.empty()) {
+        lun.address.prefix = address->prefix;
+        lun.address.nic = address->interface;
+        lun.mirror.drbd = drbd;
+    } else if (lun.mirror.drbd != drbd) {
+        return unsuitable("{} has DRBD {} and {} has DRBD {}: install the same version on both",
+                          volume.replicas.front().node, lun.mirror.drbd, node.name, drbd);
+    } else if (lun.address.nic != address->interface) {
+        lun.address.nic.clear(); // each node uses the interface of its route
+    }
+    volume.replicas.push_back(
+        {node.name, fmt::format("/dev/{}/{}_{}", node.pool.substr(0, node.pool.find('/')), lun.name,
+                                volume.name)});
+    return {};
+}
+
+Status complete_luns(site::Topology& topology, const Reports& reports) {
+    std::int64_t index = 0;
+    for (site::Lun& lun : topology.luns) {
+        lun.volumes = {{.name = "reserved",
+                        .size_mib = reserved_volume_mib,
+                        .device = fmt::format("/dev/drbd{}", index),
+                        .replicas = {}}};
+        lun.mirror.port = first_mirror_port + index++;
+        lun.mirror.secret_file = mirror_secret_file;
+        // The prefix of the names that LIO's own tools generate.
+        lun.target.iqn =
+            to_lower(fmt::format("iqn.2003-01.org.linux-iscsi.{}:{}", topology.cluster, lun.name));
+        std::ranges::replace(lun.target.iqn, '_', '-');
+        for (const std::string& site : topology.sites) {
+            const site::Node* node = TRY(replica_host(topology, reports, site));
+            TRY(add_first_replica(lun, *node, reports.at(node->name)));
+        }
+    }
+    return {};
+}
+
+} // namespace
+
+Result<site::Topology> complete_topology(site::Topology topology, const Reports& reports,
+                                         const ResolvedNames& resolved,
+                                         const std::vector<std::string>& cluster_networks) {
+    std::set<std::string> sites_with_pool;
+    for (const site::Node& node : topology.nodes) {
+        if (!node.pool.empty()) {
+            sites_with_pool.insert(node.site);
+        }
+    }
+    for (site::Node& node : topology.nodes) {
+        const NodeReport& report = reports.at(node.name);
+        const Status done = [&]() -> Status {
+            TRY(check_new_host(topology, node, report));
+            TRY(assign_roles(node, report, !sites_with_pool.contains(node.site)));
+            return assign_addresses(node, report.inventory, resolved, cluster_networks);
+        }();
+        if (!done) {
+            return fail(done.error().in(node.name));
+        }
+        if (const auto storage =
+                address_next_to(report.inventory, topology.luns.front().address.ip)) {
+            node.storage_address = storage->ip;
+        }
+    }
+    if (cluster_networks.empty()) {
+        add_storage_link(topology);
+    }
+    TRY(complete_luns(topology, reports));
+    topology.migration.encrypt = true;
+    return topology;
+}
+
+} // namespace twinsite::deploy
