@@ -220,6 +220,13 @@ Status check_membership(const Topology& topology, const NodeReport& report) {
                 "it out of that cluster (\"pcs cluster destroy\" there)",
                 report.cluster, topology.cluster));
     }
+    const auto has_secret = [](const Lun& lun) { return !lun.mirror.secret_file.empty(); };
+    if (report.protocol == 1 &&
+        (topology.migration.encrypt || std::ranges::any_of(topology.luns, has_secret))) {
+        return fail(ErrorKind::conflict,
+                    "twinsite 0.1.0 cannot read a topology with mirror.secret_file or "
+                    "migration.encrypt: upgrade the node first");
+    }
     return {};
 }
 

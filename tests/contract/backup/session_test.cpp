@@ -47,8 +47,21 @@ TEST_F(Sessions, clean_up_after_a_silent_command_before_they_release_its_lock) {
     EXPECT_FALSE(silent.undo()) << "it has to learn that it came too late";
 }
 
+TEST_F(Sessions, negotiate_a_protocol_with_other_releases) {
+    auto session = open("99");
+    ASSERT_TRUE(session) << session.error().message;
+    EXPECT_EQ(session->protocol(), 2);
+    EXPECT_EQ(session->ask({"version"}).value(), Message{"0.1.0"}) << "as release 0.1.0 demands";
+    EXPECT_EQ(session->ask({"version", "1", "99", "9.0"}).value().at(1), "2");
+    EXPECT_THAT(session->ask({"version", "98", "99", "9.0"}).error().message,
+                HasSubstr("upgrade the older one"));
+    const auto old = Session::open(
+        "far", {"sh", "-c", "printf 00000000020000000002ok00000000050.1.0; exec cat"}, "0.2.0");
+    ASSERT_TRUE(old) << old.error().message;
+    EXPECT_EQ(old->protocol(), 1);
+}
+
 TEST_F(Sessions, say_what_is_wrong_with_the_far_end) {
-    EXPECT_THAT(open("99").error().message, HasSubstr("install the same"));
     for (const auto& [program, words] :
          {std::pair("echo Permission denied >&2", "Permission denied"),
           std::pair("echo Welcome to our server; exec cat", "login script"),

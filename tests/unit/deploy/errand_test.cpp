@@ -30,11 +30,29 @@ TEST(Errand, arrives_as_it_was_sent) {
     EXPECT_EQ(*back, everything);
 }
 
-TEST(Errand, of_another_version_is_refused) {
-    const auto back = parse_errand(to_text(everything, "1.1"), "1.0");
+TEST(Errand, needs_a_common_protocol_and_not_the_same_release) {
+    EXPECT_TRUE(parse_errand(to_text(everything, "1.1"), "1.0"));
+    const auto back = parse_errand(R"({"twinsite":"0.1.0","write":[],
+        "protocol":{"oldest":98,"newest":99,"release":"9.0"}})",
+                                   "1.0");
     ASSERT_FALSE(back);
-    EXPECT_EQ(back.error().message,
-              "it has twinsite 1.0, and this host 1.1: install the same packages on both");
+    EXPECT_EQ(back.error().message, "the node runs twinsite 1.0 (protocol 1 to 2) and this host "
+                                    "runs 9.0 (protocol 98 to 99): upgrade the older one");
+}
+
+TEST(Errand, works_with_release_0_1_0_in_both_directions) {
+    EXPECT_THAT(to_text(everything, "0.2.0"), HasSubstr(R"("twinsite":"0.1.0")"));
+    EXPECT_TRUE(parse_errand(R"({"twinsite":"0.1.0","write":[],"look":{"disks":[],"mirrors":[],
+        "addresses":[],"files":[],"watchdog":"","hypervisors":[]}})",
+                             "0.2.0"));
+    const auto answer = parse_answer(R"({"exit":0,"out":"","err":"","report":{"name":"a",
+        "system":"","versions":{},"time_ms":0,"zone":"","memory_mib":0,"watchdog":false,
+        "cluster_runs":true,"sample_cluster":false,"cluster":"","cluster_error":"",
+        "connected":false,"qdevice_certificates":false,"disks":[],"mirrors":[],"reach":[],
+        "migration_error":"","differing":[]}})");
+    ASSERT_TRUE(answer) << answer.error().message;
+    EXPECT_EQ(answer->report.protocol, 1);
+    EXPECT_TRUE(answer->report.cluster_runs);
 }
 
 TEST(Errand, that_makes_no_sense_is_an_error) {
