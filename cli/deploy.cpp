@@ -48,7 +48,7 @@ std::int64_t now_ms() {
 
 Step power_cycle(const std::string& node) {
     return {.node = own_name(),
-            .what = fmt::format("switch {} off and on", node),
+            .what = fmt::format("power-cycle {}", node),
             .program = {.argv = {"stonith_admin", "--reboot", node, "--timeout", "120"},
                         .input = {},
                         .timeout = Milliseconds(180000)}};
@@ -259,7 +259,7 @@ private:
     Status wait_for_nodes() {
         machines_.progress().doing(own_name(), "wait until all nodes are members");
         SystemClock clock;
-        std::string missing = "Pacemaker does not answer";
+        std::string missing = "Pacemaker is not responding";
         const bool formed = poll_until(clock, Deadline::after(clock, to_form), seconds(1), [&] {
             const auto live = look_at_cluster();
             if (!live) {
@@ -269,7 +269,7 @@ private:
             for (const site::Node& node : topology_.members()) { // the apply brings the others
                 const site::NodeState* state = live->state.node(node.name);
                 if (state == nullptr || !state->online || state->pending) {
-                    missing = node.name + " is no member yet";
+                    missing = node.name + " has not joined the cluster";
                 }
             }
             return missing.empty();
@@ -287,9 +287,10 @@ private:
             const Step fence = power_cycle(node.name);
             TRY(rolling.visit(node.name, [&] { return rolling.reboot(node.name, fence); }));
         }
-        machines_.progress().end(fmt::format("Every node but {} was fenced once and came back; "
-                                             "try it from another: stonith_admin --reboot {}",
-                                             own_name(), own_name()));
+        machines_.progress().end(
+            fmt::format("Every node except {} was fenced once and rejoined. To test this node, run "
+                        "on another one: stonith_admin --reboot {}",
+                        own_name(), own_name()));
         return rolling.await_whole();
     }
 

@@ -64,8 +64,8 @@ bool is_held(const Result<FileDescriptor>& lock) {
 
 Error busy_on(const std::string& node) {
     return {ErrorKind::conflict,
-            fmt::format("another twinsite command is changing the cluster: wait until it has ended "
-                        "(\"pgrep -a twinsite\" on {})",
+            fmt::format("another twinsite command is changing the cluster: wait until it has "
+                        "finished (see \"pgrep -a twinsite\" on {})",
                         node)};
 }
 

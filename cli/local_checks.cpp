@@ -31,25 +31,24 @@ void check_key(const std::string& key, const std::filesystem::path& root,
     std::error_code error;
     const std::filesystem::path file = root / std::filesystem::path(key).relative_path();
     const auto size = std::filesystem::file_size(file, error);
-    const std::string remedy =
-        fmt::format("On one node \"corosync-keygen -k {0}\"; then copy {0} to all others, readable "
-                    "by root only.",
-                    key);
+    const std::string remedy = fmt::format(
+        "Run \"corosync-keygen -k {0}\" on one node, then copy {0} to all others with mode 0400.",
+        key);
     if (error == std::errc::no_such_file_or_directory) {
         findings.push_back({"corosync-key-missing", site::Severity::error, key,
-                            "Corosync's key is not there: it does not start without one", remedy});
+                            "Corosync's key does not exist, so Corosync cannot start", remedy});
     } else if (!error && size < shortest_key) {
         findings.push_back(
             {"corosync-key-missing", site::Severity::error, key,
-             fmt::format("Corosync's key has {} bytes and needs {}: it does not start", size,
+             fmt::format("Corosync's key has {} bytes and needs {}, so Corosync cannot start", size,
                          shortest_key),
              remedy});
     } else if (!error && (std::filesystem::status(file, error).permissions() &
                           (std::filesystem::perms::group_read |
                            std::filesystem::perms::others_read)) != std::filesystem::perms::none) {
         findings.push_back({"corosync-key-missing", site::Severity::error, key,
-                            "Corosync's key can be read by others than root: it protects nothing",
-                            "Make a new key, with mode 0400, on all nodes."});
+                            "Corosync's key is readable by users other than root",
+                            "Generate a new key and install it on all nodes with mode 0400."});
     }
 }
 
@@ -180,9 +179,8 @@ std::vector<site::Finding> check_fencing_secrets_here(const site::Topology& topo
         if (const auto secret = read_secret_file(file); !secret) {
             findings.push_back(
                 {"fencing-secret-missing", site::Severity::error, file,
-                 fmt::format(
-                     "{} cannot switch off the hosts whose PDU or BMC has this password: {}", node,
-                     secret.error().message),
+                 fmt::format("{} cannot fence the hosts whose PDU or BMC uses this password: {}",
+                             node, secret.error().message),
                  "Write the password into its first line, with mode 0600, on every node."});
         }
     }
@@ -239,9 +237,9 @@ std::vector<site::Finding> check_mirrors_here(const site::Topology& topology,
             continue;
         }
         more.push_back({"drbd-policy-mismatch", site::Severity::warning, site::mirror_id(lun.name),
-                        fmt::format("it is unknown which options DRBD runs {} with: {}", lun.name,
+                        fmt::format("cannot read the running DRBD options of {}: {}", lun.name,
                                     options.error().message),
-                        fmt::format("Look at \"drbdsetup show {}\" on this node.", lun.name)});
+                        fmt::format("Check \"drbdsetup show {}\" on this node.", lun.name)});
     }
     auto findings = site::check_mirror_options(topology, fencing);
     if (version && *version > 0) {

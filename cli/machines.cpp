@@ -38,14 +38,16 @@ std::string new_key() {
 Status Machines::collect_files() {
     if (topology_.node(own_name()) == nullptr) {
         return fail(ErrorKind::conflict,
-                    fmt::format("this host is called \"{}\", which is no node of the topology: run "
-                                "it on one of them",
+                    fmt::format("this host is called \"{}\", which is not a node of the topology: "
+                                "run the command on a node",
                                 own_name()));
     }
     if (topology_.node(own_name())->remote) {
-        return fail(ErrorKind::conflict,
-                    fmt::format("{} is a remote node, and has not the cluster's keys: run it on {}",
-                                own_name(), topology_.members().front().name));
+        return fail(
+            ErrorKind::conflict,
+            fmt::format(
+                "{} is a remote node and does not have the cluster's keys: run the command on {}",
+                own_name(), topology_.members().front().name));
     }
     // Once for each process: deploy runs sync, and both must write the same.
     static const std::string key = new_key();
@@ -196,7 +198,7 @@ Status Machines::take(const std::vector<Step>& steps) {
         const auto output = TRY(run(step));
         if (!output.ok()) {
             return fail(ErrorKind::internal,
-                        fmt::format("{}: {}: {} ended with {}: {}", step.node, step.what,
+                        fmt::format("{}: {}: {} exited with status {}: {}", step.node, step.what,
                                     step.program.argv.front(), output.exit_code,
                                     printable(output.error_text(), 300)));
         }

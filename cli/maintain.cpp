@@ -59,8 +59,8 @@ Result<std::vector<std::string>> order(const site::Topology& topology,
             return fail(ErrorKind::invalid_config, fmt::format("there is no node {}", name));
         }
         if (maintain.reboot && name == own_name()) {
-            return fail(ErrorKind::conflict,
-                        name + " is this host: run it on another node, a reboot would end it");
+            return fail(ErrorKind::conflict, name + " is this host, and rebooting it would abort "
+                                                    "the command: run it on another node");
         }
     }
     std::vector<std::string> names = maintain.nodes;
@@ -97,9 +97,9 @@ std::string estimate(const site::Topology& topology, const std::vector<std::stri
     const auto minutes =
         mib / speed / 60 + std::ssize(nodes) * (1 + (maintain.reboot ? reboot_minutes : 0));
     return fmt::format("Estimate: {} min{}; {} live migrations, {} MiB at {} MiB/s{}.", minutes,
-                       maintain.command.empty() ? "" : " besides the command", migrations, mib,
-                       speed,
-                       maintain.reboot ? fmt::format(", {} min a reboot", reboot_minutes) : "");
+                       maintain.command.empty() ? "" : " plus the command's run time", migrations,
+                       mib, speed,
+                       maintain.reboot ? fmt::format(", {} min per reboot", reboot_minutes) : "");
 }
 
 void show_plan(const Progress& progress, const site::Topology& topology,
@@ -160,11 +160,11 @@ Exit run_maintain(const Options& options, const MaintainOptions& maintain) {
         return report(options, whole.error(), Exit::findings);
     }
     if (maintain.reboot && maintain.nodes.empty()) {
-        machines.progress().end(fmt::format("All but {} are done. On another node: twinsite "
-                                            "maintain --nodes {} ...",
+        machines.progress().end(fmt::format("Maintenance is complete except on {}. Run on another "
+                                            "node: twinsite maintain --nodes {} ...",
                                             own_name(), own_name()));
     } else {
-        machines.progress().end("All are done.");
+        machines.progress().end("Maintenance is complete.");
     }
     return Exit::fine;
 }

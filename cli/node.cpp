@@ -35,7 +35,7 @@ Status is_other_node(const site::Topology& topology, const std::string& name) {
         return fail(ErrorKind::invalid_config, fmt::format("there is no node {}", name));
     }
     if (name == own_name()) {
-        return fail(ErrorKind::conflict, "run this on a node that stays");
+        return fail(ErrorKind::conflict, "run this command on another node");
     }
     return {};
 }
@@ -44,15 +44,16 @@ Status may_leave(const site::Topology& topology, const std::string& name) {
     TRY(is_other_node(topology, name));
     for (const site::Lun& lun : topology.luns) {
         if (lun.mirror.tiebreaker == name) {
-            return fail(
-                ErrorKind::conflict,
-                fmt::format("{} is the tiebreaker of {}: name another one first", name, lun.name));
+            return fail(ErrorKind::conflict,
+                        fmt::format("{} is the tiebreaker of {}: choose another tiebreaker first",
+                                    name, lun.name));
         }
         if (lun.has_replica_on(name)) {
-            return fail(ErrorKind::conflict,
-                        fmt::format("{} has a copy of {}: give that LUN another node under "
-                                    "\"mirror\" first",
-                                    name, lun.name));
+            return fail(
+                ErrorKind::conflict,
+                fmt::format(
+                    "{} has a replica of {}: assign another node under that LUN's \"mirror\" first",
+                    name, lun.name));
         }
     }
     return {};
@@ -146,10 +147,11 @@ Status may_be_replaced(const site::Topology& topology, const site::ClusterState&
                        const std::string& name) {
     for (const site::LunEntry& entry : site::map_sites(topology, state).luns) {
         if (entry.lun->has_replica_on(name) && entry.promoted_on.empty()) {
-            return fail(ErrorKind::conflict,
-                        fmt::format("{0} is promoted nowhere, so the old disks of {1} may have its "
-                                    "newest data: keep them, and see \"twinsite status\"",
-                                    entry.lun->name, name));
+            return fail(
+                ErrorKind::conflict,
+                fmt::format("{0} is not promoted on any node, so the old disks of {1} may have its "
+                            "newest data: keep them, and check \"twinsite status\"",
+                            entry.lun->name, name));
         }
     }
     return {};

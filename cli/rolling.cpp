@@ -73,19 +73,19 @@ Status Rolling::await_whole() {
     if (!kept_away.empty()) {
         return fail(
             ErrorKind::conflict,
-            fmt::format("{} is drained or in standby: \"twinsite undrain node {} --yes\" first",
+            fmt::format("{} is drained or in standby: run \"twinsite undrain node {} --yes\" first",
                         kept_away, kept_away));
     }
     return whole ? Status()
                  : fail(ErrorKind::timeout,
-                        fmt::format("after {} s {}; no further node was touched",
+                        fmt::format("timed out after {} s: {}; no further node was changed",
                                     std::chrono::duration_cast<seconds>(wait_).count(), missing));
 }
 
 Status Rolling::drain(const std::string& node, Service service) {
     const bool away = service != Service::all;
     const char* what = service == Service::mirrors ? "drain" : "stop its mirrors";
-    machines_.progress().doing(node, away ? what : "take it back");
+    machines_.progress().doing(node, away ? what : "undrain");
     const Exit done = run_drain(
         options_, {.kind = "node",
                    .name = node,
@@ -95,7 +95,7 @@ Status Rolling::drain(const std::string& node, Service service) {
     return done == Exit::fine
                ? Status()
                : fail(ErrorKind::conflict,
-                      fmt::format("{} could not be {}", node, away ? "drained" : "taken back"));
+                      fmt::format("{} could not be {}", node, away ? "drained" : "undrained"));
 }
 
 Status Rolling::reboot(const std::string& node, const deploy::Step& start) {
@@ -106,9 +106,9 @@ Status Rolling::reboot(const std::string& node, const deploy::Step& start) {
     machines_.progress().doing(node, start.what);
     const auto started = machines_.run(start); // a node that goes down may cut its own answer off
     if (started && !started->ok()) {
-        return fail(ErrorKind::internal,
-                    fmt::format("{}: {} ended with {}: {}", node, start.program.argv.front(),
-                                started->exit_code, printable(started->error_text(), 200)));
+        return fail(ErrorKind::internal, fmt::format("{}: {} exited with status {}: {}", node,
+                                                     start.program.argv.front(), started->exit_code,
+                                                     printable(started->error_text(), 200)));
     }
     SystemClock clock;
     Result<std::string> now;
@@ -138,13 +138,12 @@ Status Rolling::visit(const std::string& node, const std::function<Status()>& wo
             const site::NodeState* state = live ? live->state.node(node) : nullptr;
             return state != nullptr && state->online && !state->pending;
         });
-        return member ? Status()
-                      : fail(ErrorKind::timeout, node + " did not come back into the cluster");
+        return member ? Status() : fail(ErrorKind::timeout, node + " did not rejoin the cluster");
     });
     if (!done) {
         return fail(done.error().kind,
-                    fmt::format("{}; {} stays drained: when it is mended, \"twinsite undrain node "
-                                "{} --yes\", and run this again",
+                    fmt::format("{}; {} stays drained: after the repair, run \"twinsite undrain "
+                                "node {} --yes\" and repeat this command",
                                 done.error().message, node, node));
     }
     return drain(node, Service::all);

@@ -43,7 +43,7 @@ public:
             return report(options_, harmless.error(), Exit::findings);
         }
         if (all_same && steps_.empty()) {
-            machines_.progress().end("All nodes that answer have the same files.");
+            machines_.progress().end("All reachable nodes have the same files.");
             return machines_.silent().empty() ? Exit::fine : Exit::findings;
         }
         for (const deploy::Step& step : steps_) {
@@ -111,7 +111,7 @@ private:
             }
             const auto in_force =
                 TRY(machines_.run({.node = node,
-                                   .what = "see what Corosync runs with",
+                                   .what = "read Corosync's running configuration",
                                    .program = {.argv = {"corosync-cmapctl"}, .input = {}}}));
             if (in_force.ok() && !deploy::is_in_force(in_force.out, wanted->content)) {
                 return true;
@@ -127,8 +127,8 @@ private:
         }
         if (!machines_.silent().empty()) {
             return fail(ErrorKind::unreachable,
-                        fmt::format("corosync.conf changes, and {} does not answer: all nodes must "
-                                    "have the new one first",
+                        fmt::format("corosync.conf has changed, but {} is unreachable: all nodes "
+                                    "must have the new file before Corosync reloads it",
                                     machines_.silent().begin()->first));
         }
         const auto old = read_file(deploy::corosync_file);
@@ -138,7 +138,7 @@ private:
             return fail(ErrorKind::conflict, reason);
         }
         steps_.push_back({.node = own_name(),
-                          .what = "have Corosync read its new configuration",
+                          .what = "reload Corosync's configuration",
                           .program = {.argv = {"corosync-cfgtool", "-R"}, .input = {}}});
         return {};
     }

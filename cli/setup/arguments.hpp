@@ -69,44 +69,44 @@ inline void describe_certificates(CLI::App& app, Arguments& all) {
 
 inline void describe_deploy(CLI::App& app, Arguments& all) {
     describe_init(app, all);
-    auto* deploy = app.add_subcommand(
-        "deploy", "Make a running cluster of machines that have the packages, over ssh");
+    auto* deploy =
+        app.add_subcommand("deploy", "Set up and start the cluster on all nodes over ssh");
     deploy->add_flag("--yes", all.deploy.yes, only_shown);
     deploy->add_flag("--dry-run", all.deploy.dry_run, "Show the commands only")->excludes("--yes");
     add_use_disk(deploy, all.deploy.use_disks);
     deploy->add_flag("--test-fencing", all.deploy.test_fencing,
-                     "At the end switch every other node off and on by its outlets, one after the "
-                     "other, drained");
+                     "Afterwards, drain and power-cycle each node except this one");
     deploy->callback(
         [&all] { all.action = [&all] { return run_deploy(all.options, all.deploy); }; });
 
-    auto* sync = app.add_subcommand(
-        "sync", "Bring this node's files to all others, and have them take effect");
+    auto* sync =
+        app.add_subcommand("sync", "Copy this node's configuration to all others and reload it");
     sync->add_flag("--yes", all.sync_yes, only_shown);
     sync->callback([&all] { all.action = [&all] { return run_sync(all.options, all.sync_yes); }; });
 
     describe_certificates(app, all);
 
-    app.add_subcommand("on-node", "The far end of deploy and sync: an errand from stdin")
+    app.add_subcommand("on-node", "Execute a request of deploy or sync from standard input")
         ->group("")
         ->callback([&all] { all.action = [] { return static_cast<Exit>(run_on_node()); }; });
-    app.add_subcommand("busy", "Whether a command on this node is changing the cluster")
+    app.add_subcommand("busy", "Report whether a command on this node is changing the cluster")
         ->group("")
         ->callback([&all] { all.action = run_busy; });
 }
 
 inline void describe_maintain(CLI::App& app, Arguments& all) {
     auto* maintain = app.add_subcommand(
-        "maintain", "Upgrade or reboot the nodes, one after the other, while the VMs run");
+        "maintain", "Upgrade or reboot one node at a time while the VMs keep running");
     MaintainOptions& how = all.maintain;
     maintain->add_option("--each", how.command,
-                         "What to run on each node while it is drained: a program and its "
-                         "arguments, without a shell");
+                         "Program and arguments to run on each drained node, without a shell");
     maintain->add_flag("--reboot", how.reboot, "Reboot each node");
-    maintain->add_option("--nodes", how.nodes, "Only these")
+    maintain->add_option("--nodes", how.nodes, "Maintain only these nodes")
         ->delimiter(',')
         ->allow_extra_args(false);
-    maintain->add_option("--wait", how.wait_s, "Seconds for a reboot, and for copies to catch up")
+    maintain
+        ->add_option("--wait", how.wait_s,
+                     "Seconds to wait for a reboot and for replicas to resync")
         ->capture_default_str()
         ->check(CLI::Range(1U, 1U << 20));
     maintain->add_flag("--yes", how.yes, only_shown);
@@ -115,8 +115,7 @@ inline void describe_maintain(CLI::App& app, Arguments& all) {
         ->excludes("--yes");
     maintain->callback([&all] {
         if (all.maintain.command.empty() && !all.maintain.reboot) {
-            throw CLI::ValidationError("maintain", "say what to do: --each COMMAND, --reboot or "
-                                                   "both");
+            throw CLI::ValidationError("maintain", "specify --each COMMAND, --reboot or both");
         }
         all.action = [&all] { return run_maintain(all.options, all.maintain); };
     });
@@ -125,7 +124,7 @@ inline void describe_maintain(CLI::App& app, Arguments& all) {
 inline void describe_nodes(CLI::App& app, Arguments& all) {
     auto* node = app.add_subcommand("node", "Add, replace or remove nodes");
     node->require_subcommand(1);
-    auto* add = node->add_subcommand("add", "Add machines that have the packages to the cluster");
+    auto* add = node->add_subcommand("add", "Add hosts to the cluster");
     add->add_option("NODE", all.add_nodes.nodes,
                     "NAME like=NODE addr=ADDRESS... outlet=PDU:OUTLET... [bmc=ADDRESS] "
                     "[memory_mib=N] [cpus=N] [remote=true], for each")
@@ -134,7 +133,7 @@ inline void describe_nodes(CLI::App& app, Arguments& all) {
     add->callback(
         [&all] { all.action = [&all] { return run_node_add(all.options, all.add_nodes); }; });
 
-    auto* replace = node->add_subcommand("replace", "Put a new machine in the place of a node");
+    auto* replace = node->add_subcommand("replace", "Replace a node with a newly installed host");
     replace->add_option("NAME", all.replaced_node, "The node's name")->required();
     add_use_disk(replace, all.deploy.use_disks);
     replace->add_flag("--yes", all.deploy.yes, only_shown);
@@ -145,9 +144,9 @@ inline void describe_nodes(CLI::App& app, Arguments& all) {
     });
 
     auto* remove =
-        node->add_subcommand("remove", "Empty nodes, and remove them from the cluster for good");
-    remove->add_option("NAME", all.remove_nodes.names, "Their names")->required();
-    remove->add_option("--confirm", all.remove_nodes.again, "The same names again")
+        node->add_subcommand("remove", "Drain nodes and remove them from the cluster permanently");
+    remove->add_option("NAME", all.remove_nodes.names, "Names of the nodes")->required();
+    remove->add_option("--confirm", all.remove_nodes.again, "Repeat the names to confirm")
         ->required()
         ->delimiter(',')
         ->allow_extra_args(false);

@@ -33,7 +33,7 @@ Status write_for_group(const NodeFile& file) {
     if (found == nullptr) {
         return fail(
             ErrorKind::not_installed,
-            fmt::format("{} is for the group {}, and there is none", file.path, file.group));
+            fmt::format("{} needs the group {}, which does not exist", file.path, file.group));
     }
     const gid_t id = found->gr_gid;
     if (std::error_code unknown; !std::filesystem::exists(file.path, unknown)) {
@@ -49,7 +49,7 @@ Status write_for_group(const NodeFile& file) {
 Status write(const NodeFile& file) {
     const std::filesystem::path path(file.path);
     if (!path.is_absolute()) {
-        return fail(ErrorKind::invalid_config, file.path + " is no absolute path");
+        return fail(ErrorKind::invalid_config, file.path + " is not an absolute path");
     }
     if (std::error_code ignored; !std::filesystem::exists(path.parent_path(), ignored)) {
         TRY(make_state_folder(path.parent_path())); // whatever the umask, QEMU must get through
@@ -60,16 +60,15 @@ Status write(const NodeFile& file) {
 /// What a person does about it, for the three mistakes that everybody makes once.
 std::string advice(std::string_view said, const std::string& node) {
     if (said.find("Host key verification failed") != std::string_view::npos) {
-        return fmt::format("its host key is not known here: run \"ssh {}\" once, and compare the "
-                           "fingerprint",
-                           node);
+        return fmt::format(
+            "its host key is unknown: run \"ssh {}\" once and verify the fingerprint", node);
     }
     if (said.find("Permission denied") != std::string_view::npos) {
-        return fmt::format("it lets nobody in without a password: \"ssh-copy-id root@{}\" first",
+        return fmt::format("ssh key authentication failed: run \"ssh-copy-id root@{}\" first",
                            node);
     }
     const auto all = lines(said);
-    return all.empty() ? "ssh ended without a word" : printable(all.back(), 200);
+    return all.empty() ? "ssh failed without an error message" : printable(all.back(), 200);
 }
 
 Error what_ssh_says(const process::Output& output, const std::string& node) {
@@ -137,7 +136,7 @@ Result<T> parsed(std::string_view text, const Function& read) {
         return read(Json::parse(text));
     } catch (const Json::exception& error) {
         return fail(ErrorKind::protocol,
-                    fmt::format("the answer makes no sense: {}", printable(error.what(), 200)));
+                    fmt::format("the message cannot be parsed: {}", printable(error.what(), 200)));
     }
 }
 

@@ -143,7 +143,7 @@ Result<Content> read_samples(const std::string& device) {
         return fail(error_from_errno(errno, device));
     }
     if (!S_ISBLK(file.st_mode)) {
-        return fail(ErrorKind::conflict, device + " is no block device");
+        return fail(ErrorKind::conflict, device + " is not a block device");
     }
     const off_t size = ::lseek(disk.get(), 0, SEEK_END);
     // DRBD's metadata come last: a bit for every 4 KiB, the activity log, and a block.
@@ -173,7 +173,7 @@ Result<std::vector<std::string>> signatures(const std::string& device,
     const auto json = nlohmann::json::parse(text, nullptr, false);
     const auto list = json.is_object() ? json.find("signatures") : json.end();
     if (!json.is_object() || list == json.end() || !list->is_array()) {
-        return fail(ErrorKind::protocol, "wipefs does not say what is on " + device);
+        return fail(ErrorKind::protocol, "cannot parse the output of wipefs for " + device);
     }
     for (const auto& each : *list) {
         const auto type = each.is_object() ? each.find("type") : each.end();
@@ -241,7 +241,7 @@ ReachReport look_for(const std::string& address, process::CommandRunner& runner,
     const std::int64_t headers = address.find(':') == std::string::npos ? 28 : 48;
     const std::string card = card_towards(address, runner, clock);
     if (card.empty()) {
-        return {.address = address, .error = "no network card leads there"};
+        return {.address = address, .error = "there is no route to this address"};
     }
     const auto text = read_file(fmt::format("/sys/class/net/{}/mtu", card));
     const std::int64_t mtu =
@@ -251,14 +251,14 @@ ReachReport look_for(const std::string& address, process::CommandRunner& runner,
         return {.address = address, .error = {}};
     }
     if (whole.error().kind == ErrorKind::not_installed) {
-        return {.address = address, .error = "not tried, ping is missing (package iputils-ping)"};
+        return {.address = address, .error = "not tested: ping is missing (package iputils-ping)"};
     }
     return {.address = address,
             .error = ping(address, smallest, runner, clock)
-                         ? fmt::format("packets of {} bytes, the MTU of {}, do not come back: "
-                                       "make it the same on both nodes and all switches between",
+                         ? fmt::format("packets of {} bytes, the MTU of {}, are dropped: use the "
+                                       "same MTU on both nodes and all switches between them",
                                        mtu, card)
-                         : fmt::format("does not answer over {}", card)};
+                         : fmt::format("unreachable through {}", card)};
 }
 
 std::map<std::string, std::string> look_for_programs(process::CommandRunner& runner, Clock& clock) {

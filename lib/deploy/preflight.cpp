@@ -64,18 +64,18 @@ Check check_name(const Node& node, const NodeReport& report) {
         return {node.name, "name", Verdict::fine, report.name};
     }
     return {node.name, "name", Verdict::error,
-            fmt::format("it calls itself \"{}\": \"hostnamectl hostname {}\" there, or correct the "
-                        "topology",
+            fmt::format("its host name is \"{}\": run \"hostnamectl hostname {}\" there, or "
+                        "correct the topology",
                         printable(report.name), node.name)};
 }
 
 Check check_clock(const Node& node, const NodeReport& report, std::int64_t now_ms) {
     const std::int64_t ahead = report.time_ms - now_ms;
     if (std::abs(ahead) <= clock_tolerance_ms) {
-        return {node.name, "clock", Verdict::fine, "right, " + report.zone};
+        return {node.name, "clock", Verdict::fine, "synchronized, " + report.zone};
     }
     return {node.name, "clock", Verdict::warning,
-            fmt::format("{} s {} this host's, {}: let chrony or systemd-timesyncd run",
+            fmt::format("{} s {} this host, {}: enable chrony or systemd-timesyncd",
                         std::abs(ahead) / 1000, ahead > 0 ? "ahead of" : "behind", report.zone)};
 }
 
@@ -83,7 +83,7 @@ Check check_memory(const Node& node, const NodeReport& report) {
     const bool enough = report.memory_mib + report.memory_mib / kernel_share >= node.memory_mib;
     return {node.name, "memory", enough ? Verdict::fine : Verdict::error,
             enough ? fmt::format("{} MiB", report.memory_mib)
-                   : fmt::format("{} MiB, and the topology says {}", report.memory_mib,
+                   : fmt::format("{} MiB, but the topology says {}", report.memory_mib,
                                  node.memory_mib)};
 }
 
@@ -97,8 +97,8 @@ void check_cluster(const Topology& topology, const Node& node, const NodeReport&
     }
     if (node.remote ? report.cluster_runs : report.connected) {
         checks.push_back({node.name, "cluster", Verdict::error,
-                          fmt::format("it is a {1} now: say so in the topology, \"twinsite node "
-                                      "remove {0}\", and add it anew",
+                          fmt::format("it is currently a {1}: restore that in the topology, run "
+                                      "\"twinsite node remove {0}\", and add it again",
                                       node.name, node.remote ? "member" : "remote node")});
     }
     if (!topology.witness.empty() && !node.remote && !report.cluster_runs &&
@@ -106,8 +106,8 @@ void check_cluster(const Topology& topology, const Node& node, const NodeReport&
         checks.push_back(
             {node.name, "witness", Verdict::error,
              fmt::format(
-                 "corosync-qdevice has no certificate: copy {} from a node that has it, or make "
-                 "it for all with \"corosync-qdevice-net-certutil -Q -n {} {} NODE...\"",
+                 "corosync-qdevice has no certificate: copy {} from a node that has it, or create "
+                 "certificates with \"corosync-qdevice-net-certutil -Q -n {} {} NODE...\"",
                  qdevice_folder, topology.cluster, topology.witness)});
     }
 }
@@ -120,9 +120,9 @@ void check_disk(const std::string& subject, const Node& node, const Volume& volu
     if (disk.missing && can_be_made) {
         say(volume.size_mib > 0 ? Verdict::fine : Verdict::error,
             volume.size_mib > 0
-                ? fmt::format("{}, {} MiB, will be made in {}", disk.device, volume.size_mib,
+                ? fmt::format("{}, {} MiB, will be created in {}", disk.device, volume.size_mib,
                               node.pool)
-                : disk.device + " is not there, and without \"size_mib\" it cannot be made");
+                : disk.device + " does not exist and cannot be created without \"size_mib\"");
         return;
     }
     if (!disk.error.empty()) {
@@ -133,15 +133,15 @@ void check_disk(const std::string& subject, const Node& node, const Volume& volu
     std::vector<std::string> others = disk.holds;
     std::erase(others, "drbd");
     if (disk.size_mib < volume.size_mib) {
-        say(Verdict::error, fmt::format("{}, and the topology says {}", what, volume.size_mib));
+        say(Verdict::error, fmt::format("{}, but the topology says {}", what, volume.size_mib));
     } else if (others.size() < disk.holds.size()) {
-        say(Verdict::fine, what + ", is a mirror's already");
+        say(Verdict::fine, what + ", already belongs to a mirror");
     } else if (!others.empty() && !named) {
         say(Verdict::error,
-            fmt::format("{}, holds something ({}): when it may go, add --use-disk {}:{}", what,
+            fmt::format("{}, contains data ({}): to overwrite it, add --use-disk {}:{}", what,
                         join(others, ", "), node.name, disk.device));
     } else if (!disk.blank) {
-        say(Verdict::fine, what + ", was used before: it is resynced as a whole");
+        say(Verdict::fine, what + ", was used before: it needs a full resync");
     } else {
         say(Verdict::fine, what + ", no signatures found");
     }
@@ -189,7 +189,7 @@ void check_network(const Node& node, const NodeReport& report, std::vector<Check
     }
     if (reached == report.reach.size()) {
         checks.push_back({node.name, "network", Verdict::fine,
-                          fmt::format("{} addresses of other nodes answer", reached)});
+                          fmt::format("{} addresses of other nodes are reachable", reached)});
     }
     if (!report.migration_error.empty()) {
         checks.push_back(migration_warning(node.name, report.migration_error));
@@ -208,17 +208,16 @@ Check migration_warning(const std::string& node, const std::string& error) {
 Status check_membership(const Topology& topology, const NodeReport& report) {
     if (!report.cluster_error.empty()) {
         return fail(ErrorKind::unreachable,
-                    fmt::format("which cluster it belongs to is unknown ({}): mend that, or stop "
-                                "Corosync there and move its configuration away",
+                    fmt::format("its cluster membership is unknown ({}): fix that, or stop "
+                                "Corosync there and remove its configuration",
                                 report.cluster_error));
     }
     if (!report.cluster.empty() && report.cluster != topology.cluster) {
         return fail(
             ErrorKind::conflict,
-            fmt::format(
-                "it belongs to the cluster \"{}\", not to \"{}\": correct the topology, or take "
-                "it out of that cluster (\"pcs cluster destroy\" there)",
-                report.cluster, topology.cluster));
+            fmt::format("it belongs to the cluster \"{}\", not to \"{}\": correct the topology, or "
+                        "remove it from that cluster (run \"pcs cluster destroy\" there)",
+                        report.cluster, topology.cluster));
     }
     const auto has_secret = [](const Lun& lun) { return !lun.mirror.secret_file.empty(); };
     if (report.protocol == 1 &&
@@ -272,8 +271,8 @@ std::vector<Check> preflight(const Topology& topology, const Reports& reports, s
                  report.watchdog
                      ? node.watchdog
                      : node.watchdog +
-                           " is not there: put its module into /etc/modules and load it, "
-                           "softdog where there is none"});
+                           " does not exist: load its module and add it to /etc/modules; use "
+                           "softdog if there is no hardware watchdog"});
         }
         check_cluster(topology, node, report, checks);
         check_disks(topology, node, report, named, checks);
@@ -287,9 +286,9 @@ std::vector<site::Finding> check_files(const Reports& reports) {
     for (const auto& [node, report] : reports) {
         if (!report.differing.empty()) {
             findings.push_back({"configuration-differs", site::Severity::warning, node,
-                                fmt::format("{} has not the files of this host: {}", node,
+                                fmt::format("files on {} differ from those on this host: {}", node,
                                             join(report.differing, ", ")),
-                                "\"twinsite sync\" shows what would be done about it."});
+                                "Run \"twinsite sync\" to preview the changes."});
         }
     }
     return findings;
@@ -310,7 +309,7 @@ std::vector<site::Finding> check_clocks(const Reports& reports) {
                 {"clock-differs", site::Severity::warning, node,
                  fmt::format("the clock of {} is {} s {} the other nodes'", node,
                              std::abs(ahead) / 1000, ahead > 0 ? "ahead of" : "behind"),
-                 "Start chrony or systemd-timesyncd there, and look at its servers."});
+                 "Start chrony or systemd-timesyncd there, and check its time servers."});
         }
     }
     return findings;

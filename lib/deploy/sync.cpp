@@ -39,7 +39,7 @@ rehearsals(const NodeReport& report, const std::string& node, bool all,
         const std::string file = fmt::format("/run/twinsite-new-{}.conf", mirror.name);
         rehearsals.push_back(
             {{.node = node,
-              .what = "see what changes for " + mirror.name,
+              .what = "preview the changes to " + mirror.name,
               .program = {.argv = {"drbdadm", "--config-file", file, "--dry-run", "adjust",
                                    mirror.name},
                           .input = {}},
@@ -58,7 +58,7 @@ Status judge_rehearsal(const Rehearsal& rehearsal, const process::Output& output
     const std::string& name = rehearsal.look.program.argv.back();
     if (!output.ok()) {
         return fail(ErrorKind::invalid_config,
-                    fmt::format("{}: drbdadm does not take the new file of {}: {}", node, name,
+                    fmt::format("{}: drbdadm rejects the new configuration of {}: {}", node, name,
                                 printable(output.error_text(), 200)));
     }
     constexpr std::array<std::string_view, 4> harmless{"disk-options", "net-options",
@@ -73,27 +73,26 @@ Status judge_rehearsal(const Rehearsal& rehearsal, const process::Output& output
             return {}; // it does not run here: its next start reads the file
         }
         if (words[1] == "new-minor" && rehearsal.is_new) {
-            return fail(
-                ErrorKind::conflict,
-                fmt::format("{} gets a volume that its mirror on {} has not yet: \"twinsite "
-                            "deploy --yes\" makes it",
-                            name, node));
+            return fail(ErrorKind::conflict,
+                        fmt::format("{} has a new volume that does not exist on {} yet: run "
+                                    "\"twinsite deploy --yes\" to create it",
+                                    name, node));
         }
         if (std::find(harmless.begin(), harmless.end(), words[1]) == harmless.end()) {
             if (!rehearsal.is_new) {
                 return {}; // a disk or a connection is away, and the file has no part in it
             }
-            return fail(ErrorKind::conflict,
-                        fmt::format("the new file of {} would take the mirror apart on {} ({}): "
-                                    "stop its VMs and \"pcs resource disable mirror_{}-clone\" "
-                                    "first",
-                                    name, node, printable(words[1]), name));
+            return fail(
+                ErrorKind::conflict,
+                fmt::format("the new configuration of {} would interrupt the mirror on {} ({}): "
+                            "stop its VMs and run \"pcs resource disable mirror_{}-clone\" first",
+                            name, node, printable(words[1]), name));
         }
         changes = true;
     }
     if (changes) {
         steps.push_back({.node = node,
-                         .what = "have DRBD take the new options of " + name,
+                         .what = "apply the new DRBD options of " + name,
                          .program = {.argv = {"drbdadm", "adjust", name}, .input = {}}});
     }
     return {};

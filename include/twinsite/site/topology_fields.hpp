@@ -28,22 +28,20 @@ namespace twinsite::site {
 
 void describe(auto& file, Addresses addresses) {
     Node& node = addresses.node;
-    file.value(
-        "cluster", node.cluster_addresses,
-        {.form = Form::host,
-         .low = 1,
-         .high = 8,
-         .option = "ring0_addr",
-         .help = "One for each network that Corosync uses, in the same order on every node"});
+    file.value("cluster", node.cluster_addresses,
+               {.form = Form::host,
+                .low = 1,
+                .high = 8,
+                .option = "ring0_addr",
+                .help = "One address per Corosync link, in the same order on every node"});
     file.value("storage", node.storage_address,
                {.form = Form::ip,
                 .option = "address",
-                .help = "For DRBD. Without it the first of \"cluster\""});
-    file.value(
-        "migration", node.migration_address,
-        {.form = Form::host,
-         .help =
-             "For live migrations. Noted only, so that nothing else takes it: see \"migration\""});
+                .help = "Address for DRBD replication. Default: the first cluster address"});
+    file.value("migration", node.migration_address,
+               {.form = Form::host,
+                .help = "Address in the migration network. To migrate over it, set "
+                        "\"network_suffix\" under \"migration\""});
 }
 
 void describe(auto& file, Bmc& bmc) {
@@ -52,21 +50,22 @@ void describe(auto& file, Bmc& bmc) {
                 .form = Form::host,
                 .cib = "ip",
                 .help = "Address of the node's BMC (iDRAC, iLO, IMM ...). It is tried before the "
-                        "outlets, so it stands first in the list"});
-    file.value("type", bmc.type,
-               {.words = {"ipmi", "redfish"},
-                .cib = "lanplus",
-                .help = "How the BMC is spoken to: by IPMI 2.0 (fence_ipmilan), or fence_redfish"});
+                        "outlets and must be first in the list"});
+    file.value(
+        "type", bmc.type,
+        {.words = {"ipmi", "redfish"},
+         .cib = "lanplus",
+         .help = "Protocol of the BMC: IPMI 2.0 (fence_ipmilan) or Redfish (fence_redfish)"});
     file.value("port", bmc.port,
                {.low = 1,
                 .high = 65535,
                 .cib = "ipport",
-                .help = "The BMC's port. Without it 623 for ipmi, 443 for redfish"});
+                .help = "Port of the BMC. Default: 623 for ipmi, 443 for redfish"});
     file.value("user", bmc.user,
                {.required = true,
                 .form = Form::word,
                 .cib = "username",
-                .help = "User of the BMC who may switch the power"});
+                .help = "BMC user with permission to control the power"});
     file.value("secret_file", bmc.secret_file,
                {.required = true,
                 .form = Form::path,
@@ -75,17 +74,19 @@ void describe(auto& file, Bmc& bmc) {
     file.value("system", bmc.system,
                {.form = Form::path,
                 .cib = "systems_uri",
-                .help = "With redfish, where one BMC serves several hosts: the path of this one, "
-                        "like /redfish/v1/Systems/1"});
+                .help = "Redfish only: path of this host if the BMC manages several, like "
+                        "/redfish/v1/Systems/1"});
     file.value("self_signed", bmc.self_signed,
                {.cib = "ssl_insecure",
-                .help = "With redfish: the BMC made its certificate itself, and it is not checked. "
-                        "Whoever gets between can read the password"});
+                .help = "Redfish only: do not verify the BMC's certificate. This exposes the "
+                        "password to a man-in-the-middle attack"});
 }
 
 void describe(auto& file, Outlet& outlet) {
     file.value("pdu", outlet.pdu,
-               {.required = true, .form = Form::reference, .help = "Of an outlet: its PDU"});
+               {.required = true,
+                .form = Form::reference,
+                .help = "Name of the PDU that the outlet belongs to"});
     file.value(
         "outlet", outlet.outlet,
         {.required = true, .cib = "plug", .help = "Number or name of the outlet on the PDU"});
@@ -96,30 +97,30 @@ void describe(auto& file, Node& node) {
                {.required = true,
                 .form = Form::reference,
                 .cib = "site",
-                .help = "The site it stands in"});
+                .help = "The site where it is located"});
     file.value(
         "roles", Roles{node},
         {.required = true,
-         .help = "\"storage\" may hold copies of LUNs, \"compute\" may run VMs; one or both"});
+         .help = "One or both of \"storage\" (holds replicas of LUNs) and \"compute\" (runs VMs)"});
     file.value("remote", node.remote,
                {.cib = "server reconnect_interval",
                 .help = "A compute node that runs Pacemaker Remote instead of Corosync. It has no "
                         "vote, and is reached at the first of its cluster addresses"});
     std::int64_t id = node.id;
-    file.value("id", id,
-               {.low = 1,
-                .high = 0x7fffffff,
-                .option = "nodeid",
-                .help = "Corosync's nodeid. Without it the order in this file counts, so add new "
-                        "nodes at the end"});
+    file.value(
+        "id", id,
+        {.low = 1,
+         .high = 0x7fffffff,
+         .option = "nodeid",
+         .help =
+             "Corosync's nodeid. Default: the position in this file, so add new nodes at the end"});
     node.id = static_cast<std::uint32_t>(id);
-    file.value("memory_mib", node.memory_mib,
-               {.cib = "hv_memory",
-                .help = "Memory of the host. Where a compute node does not state it, nobody checks "
-                        "whether the VMs fit"});
+    file.value(
+        "memory_mib", node.memory_mib,
+        {.cib = "hv_memory",
+         .help = "Memory of the host. Capacity is checked only if all compute nodes specify it"});
     file.value("reserve_mib", node.reserve_mib,
-               {.cib = "hv_memory",
-                .help = "Memory that the host keeps for itself; VMs may use the rest"});
+               {.cib = "hv_memory", .help = "Memory reserved for the host; VMs may use the rest"});
     file.value("cpus", node.cpus,
                {.high = 65536,
                 .help = "CPUs of the host, for twinsite balance and the policy's cpu_overcommit"});
@@ -130,27 +131,24 @@ void describe(auto& file, Node& node) {
                        "outlet that is missing here keeps the node running when it is fenced"});
     file.value("watchdog", node.watchdog,
                {.form = Form::path,
-                .help = "Its watchdog device, like /dev/watchdog. The isolation policies "
-                        "\"majority\" and \"arbitrated\" need one in every member"});
-    file.value(
-        "pool", node.pool,
-        {.form = Form::pool,
-         .help =
-             "Where twinsite makes the disks of LUNs: a volume group of LVM, or VG/POOL for a thin "
-             "pool in it. Without it you make them by hand"});
+                .help = "Watchdog device, like /dev/watchdog. The isolation policies \"majority\" "
+                        "and \"arbitrated\" require one on every member"});
+    file.value("pool", node.pool,
+               {.form = Form::pool,
+                .help = "LVM volume group, or VG/POOL for a thin pool, in which twinsite creates "
+                        "the disks of LUNs. If omitted, create the disks manually"});
 }
 
 // ---- pdus.P
 
 void describe(auto& file, Snmp& snmp) {
+    file.value("version", snmp.version,
+               {.words = {"1", "2c", "3"},
+                .cib = "snmp_version",
+                .help = "SNMP version. Versions 1 and 2c send the community in clear text"});
     file.value(
-        "version", snmp.version,
-        {.words = {"1", "2c", "3"},
-         .cib = "snmp_version",
-         .help =
-             "Version of SNMP. Below 3 everybody who can read the network can switch the outlets"});
-    file.value("user", snmp.user,
-               {.form = Form::word, .cib = "username", .help = "The user; version 3 needs it"});
+        "user", snmp.user,
+        {.form = Form::word, .cib = "username", .help = "User name; required for version 3"});
     file.value("auth", snmp.auth,
                {.words = {"", "MD5", "SHA", "SHA-224", "SHA-256", "SHA-384", "SHA-512"},
                 .cib = "snmp_auth_prot snmp_sec_level",
@@ -167,29 +165,30 @@ void describe(auto& file, Snmp& snmp) {
     file.value("priv_secret_file", snmp.priv_secret_file,
                {.form = Form::path,
                 .cib = "snmp_priv_passwd_file",
-                .help = "The same for \"priv\", when its password is another one"});
+                .help = "File whose first line is the privacy password. Default: \"secret_file\""});
 }
 
 void describe(auto& file, Pdu& pdu) {
     file.value("site", pdu.site,
-               {.required = true, .form = Form::reference, .help = "The site it stands in"});
-    file.value("address", pdu.address,
-               {.required = true,
-                .form = Form::host,
-                .cib = "ip",
-                .help = "Where it is reached; better a number than a name, which needs a name "
-                        "server on a bad night"});
+               {.required = true, .form = Form::reference, .help = "The site where it is located"});
+    file.value(
+        "address", pdu.address,
+        {.required = true,
+         .form = Form::host,
+         .cib = "ip",
+         .help =
+             "IP address or host name. Prefer an address, so that fencing does not depend on DNS"});
     file.value("port", pdu.port,
                {.low = 1,
                 .high = 65535,
                 .default_value = Pdu{}.port,
                 .cib = "ipport",
-                .help = "The port it answers on"});
+                .help = "SNMP port"});
     file.value("model", pdu.model,
                {.form = Form::word,
                 .cib = "model",
-                .help = "Its family, as fence_netpdu(8) names it; \"auto\" asks the device"});
-    file.object("snmp", pdu.snmp, {.required = true, .help = "How to talk to it"});
+                .help = "Device family, as listed in fence_netpdu(8); \"auto\" detects it"});
+    file.object("snmp", pdu.snmp, {.required = true, .help = "SNMP settings"});
 }
 
 // ---- luns.L
@@ -198,15 +197,13 @@ void describe_disk(auto& file, Volume& volume, bool required) {
     file.value("nodes", Disks{volume.replicas},
                {.required = required,
                 .option = "disk",
-                .help = "One storage node of each site, with the disk, partition or logical volume "
-                        "that holds its copy. DRBD 9 takes a third one, written last: never change "
-                        "their order"});
-    file.value(
-        "device", volume.device,
-        {.required = required,
-         .form = Form::drbd_device,
-         .option = "device",
-         .help = "DRBD's device, /dev/drbdN, the same on both nodes and of no other mirror"});
+                .help = "One storage node per site, with the block device that holds its replica. "
+                        "DRBD 9 allows a third, listed last. Never change the order"});
+    file.value("device", volume.device,
+               {.required = required,
+                .form = Form::drbd_device,
+                .option = "device",
+                .help = "DRBD device, /dev/drbdN; unique in the cluster"});
 }
 
 void describe(auto& file, Volume& volume) {
@@ -217,10 +214,10 @@ void describe(auto& file, Volume& volume) {
                 .cib = "luns",
                 .option = "volume",
                 .help = "The LUN number that initiators see, and DRBD's volume number. Never "
-                        "change it: guests would find another disk"});
+                        "change it: guests identify the disk by it"});
     file.value("size_mib", volume.size_mib,
-               {.help = "Its size. \"deploy\" makes the disks with it where the nodes have a "
-                        "\"pool\"; 0: not stated"});
+               {.help = "Size. \"deploy\" creates disks of this size on nodes that have a "
+                        "\"pool\"; 0: unspecified"});
     describe_disk(file, volume, true);
 }
 
@@ -228,65 +225,65 @@ void describe(auto& file, MirrorOf of) {
     Mirror& mirror = of.lun.mirror;
     Volume none;
     describe_disk(file, of.lun.has_named_volumes() ? none : of.lun.volumes.front(), false);
-    file.value(
-        "port", mirror.port,
-        {.required = true,
-         .low = 1,
-         .high = 65535,
-         .option = "address",
-         .help = "TCP port of the replication, the same on both nodes and of no other mirror"});
+    file.value("port", mirror.port,
+               {.required = true,
+                .low = 1,
+                .high = 65535,
+                .option = "address",
+                .help = "TCP port for replication; unique in the cluster"});
     file.value("drbd", mirror.drbd,
                {.words = {"8.4", "9"},
                 .option = "node-id",
-                .help = "Version of DRBD's kernel module on its nodes: 8.4 and 9 want different "
-                        "files. The cluster's \"drbd\" changes the default"});
+                .help = "Version of the DRBD kernel module, which determines the configuration "
+                        "syntax. The top-level \"drbd\" changes the default"});
     file.value("tiebreaker", mirror.tiebreaker,
                {.form = Form::reference,
                 .option = "quorum",
-                .help = "With DRBD 9 and two copies: a third node without a disk, which votes in "
-                        "DRBD's own quorum. Choose one outside the LUN's home"});
+                .help = "DRBD 9 with two replicas only: a diskless node that votes in DRBD's "
+                        "quorum. Choose one outside the LUN's home site"});
     file.value("paths", Paths{mirror.paths},
                {.low = 1,
                 .high = 8,
-                .help = "With DRBD 9: for each network to replicate over, the address of each of "
-                        "the mirror's nodes. Without it their \"storage\" addresses"});
+                .help = "DRBD 9 only: each node's address in each replication network. Default: "
+                        "the \"storage\" addresses"});
     file.value("protocol", mirror.protocol,
                {.words = {"A", "B", "C"},
                 .option = "protocol",
-                .help = "C: a write is acknowledged when both sites have it. A: when this site has "
-                        "it; what the other lacks is lost with the site. B is in between"});
+                .help = "C: a write is acknowledged when both sites have stored it. B: when the "
+                        "peer has received it. A: when it is stored locally, so a site failure can "
+                        "lose acknowledged writes"});
     file.value("resync_mib", mirror.resync_mib,
                {.low = 1,
                 .high = 100000,
                 .default_value = Mirror{}.resync_mib,
                 .option = "c-max-rate",
-                .help = "MiB per second that resyncs may take of the link between the sites"});
+                .help = "Bandwidth limit for resyncs on the inter-site link, in MiB per second"});
+    file.value("al_extents", mirror.al_extents,
+               {.low = 67,
+                .high = 6433,
+                .option = "al-extents",
+                .help = "Size of DRBD's activity log, in extents of 4 MiB. More extents mean fewer "
+                        "metadata writes but a longer resync after a crash. Default: DRBD's own"});
     file.value(
-        "al_extents", mirror.al_extents,
-        {.low = 67,
-         .high = 6433,
-         .option = "al-extents",
-         .help = "Size of DRBD's activity log, in extents of 4 MiB. More extents cost fewer "
-                 "metadata writes, and a longer resync after a crash. Without it DRBD's default"});
-    file.value("integrity", mirror.integrity,
-               {.option = "data-integrity-alg", .help = "Checksums for all data on the wire"});
-    file.value(
-        "secret_file", mirror.secret_file,
-        {.form = Form::path,
-         .help = "File whose first line is the shared secret that authenticates the DRBD peers. "
-                 "\"deploy\" generates it if it does not exist. Default: no authentication"});
+        "integrity", mirror.integrity,
+        {.option = "data-integrity-alg", .help = "Verify replication traffic with checksums"});
+    file.value("secret_file", mirror.secret_file,
+               {.form = Form::path,
+                .help =
+                    "File whose first line is the shared secret that authenticates the DRBD peers. "
+                    "\"deploy\" generates it if it does not exist. Default: no authentication"});
     file.value("verify_days", mirror.verify_days,
                {.high = 365,
                 .cib = "verify_days",
-                .help = "Days between two comparisons of both copies; 0: never"});
+                .help = "Days between online verifications of the replicas; 0: never"});
     file.value("verify_window", mirror.verify_window,
                {.form = Form::window,
                 .cib = "verify_window",
-                .help = "Time of day when comparisons may begin, like \"22:00-05:00\""});
+                .help = "Time of day when a verification may start, like \"22:00-05:00\""});
     file.value("max_behind_mib", mirror.max_behind_mib,
                {.cib = "max_behind",
-                .help = "With protocol A: how far the peer may be behind before the mirror is "
-                        "degraded; 0: any"});
+                .help = "Protocol A only: how far the peer may lag before the mirror counts as "
+                        "degraded; 0: no limit"});
     file.value(
         "link_health", mirror.link_health,
         {.cib = "link_health", .help = "Show a lost or flapping link in Pacemaker's node health"});
@@ -298,7 +295,7 @@ void describe(auto& file, TargetOf of) {
                {.required = true,
                 .form = Form::iscsi_name,
                 .cib = "iqn",
-                .help = "iSCSI name of the target; each LUN has one of its own"});
+                .help = "iSCSI name of the target; unique for each LUN"});
     const bool only = !of.lun.has_named_volumes();
     std::int64_t none = 0;
     file.value("lun", only ? of.lun.volumes.front().number : none,
@@ -309,22 +306,19 @@ void describe(auto& file, TargetOf of) {
     file.value("implementation", target.implementation,
                {.words = {"lio", "tgt"},
                 .cib = "implementation",
-                .help = "lio is in the kernel, tgt is a daemon"});
-    file.value(
-        "initiators", target.initiators,
-        {.form = Form::iscsi_name,
-         .cib = "allowed_initiators",
-         .help = "iSCSI names that may log in. Without it everybody who reaches the address"});
-    file.value(
-        "chap_user", target.chap_user,
-        {.form = Form::word,
-         .cib = "incoming_username",
-         .help = "The user that initiators log in as (CHAP). Without it the name of the LUN"});
+                .help = "Target implementation: lio (kernel) or tgt (user space)"});
+    file.value("initiators", target.initiators,
+               {.form = Form::iscsi_name,
+                .cib = "allowed_initiators",
+                .help = "Initiator names that may log in. Default: any initiator"});
+    file.value("chap_user", target.chap_user,
+               {.form = Form::word,
+                .cib = "incoming_username",
+                .help = "CHAP user name. Default: the name of the LUN"});
     file.value("chap_secret_file", target.chap_secret_file,
                {.form = Form::path,
                 .cib = "incoming_password_file",
-                .help = "File whose first line is the password that initiators log in with. "
-                        "Without it none is asked for"});
+                .help = "File whose first line is the CHAP password. Default: no authentication"});
 }
 
 void describe(auto& file, Address& address) {
@@ -338,10 +332,11 @@ void describe(auto& file, Address& address) {
                {.low = 1,
                 .high = four ? 32 : 128,
                 .cib = "cidr_netmask",
-                .help = "Length of the network's prefix. Without it that of the route"});
-    file.value(
-        "nic", address.nic,
-        {.form = Form::word, .cib = "nic", .help = "Interface. Without it that of the route"});
+                .help = "Prefix length. Default: that of the matching route"});
+    file.value("nic", address.nic,
+               {.form = Form::word,
+                .cib = "nic",
+                .help = "Network interface. Default: that of the matching route"});
 }
 
 void describe(auto& file, Lun& lun) {
@@ -349,16 +344,17 @@ void describe(auto& file, Lun& lun) {
                {.required = true,
                 .form = Form::reference,
                 .cib = "site",
-                .help = "The site where it is written when nothing is wrong. Its VMs should have "
-                        "the same home"});
+                .help = "The site where the LUN is promoted in normal operation. Its VMs should "
+                        "have the same home site"});
     std::vector<Volume> named;
     if (lun.has_named_volumes()) {
         named = lun.volumes;
     }
-    file.named("volumes", named,
-               {.help = "Its disks, when it has several, instead of \"size_mib\", the mirror's "
-                        "\"nodes\" and \"device\", and the target's \"lun\". They are mirrored in "
-                        "one order, and move together"});
+    file.named(
+        "volumes", named,
+        {.help =
+             "Named volumes, which replace \"size_mib\", the mirror's \"nodes\" and \"device\", "
+             "and the target's \"lun\". They share one write order and fail over together"});
     if (!named.empty()) {
         std::sort(named.begin(), named.end(),
                   [](const Volume& a, const Volume& b) { return a.number < b.number; });
@@ -366,13 +362,12 @@ void describe(auto& file, Lun& lun) {
     }
     std::int64_t none = 0;
     file.value("size_mib", lun.has_named_volumes() ? none : lun.volumes.front().size_mib,
-               {.help = "Its size. \"deploy\" makes the disks with it where the nodes have a "
-                        "\"pool\"; 0: not stated"});
-    file.object("mirror", MirrorOf{lun},
-                {.required = true, .help = "The two copies, kept alike by DRBD"});
+               {.help = "Size. \"deploy\" creates disks of this size on nodes that have a "
+                        "\"pool\"; 0: unspecified"});
+    file.object("mirror", MirrorOf{lun}, {.required = true, .help = "DRBD replication settings"});
     file.object("target", TargetOf{lun},
-                {.help = "The iSCSI target. Without it and \"address\" the VMs use the DRBD device "
-                         "on their own host, and the mirror is promoted on both of its nodes"});
+                {.help = "The iSCSI target. If it and \"address\" are omitted, the mirror is "
+                         "promoted on both nodes and VMs use the local DRBD device"});
     file.object("address", lun.address,
                 {.help = "The address that moves with the target; a LUN has both or neither"});
     file.object("second_address", lun.second_address,
@@ -387,60 +382,61 @@ void describe(auto& file, Vm& vm) {
                {.required = true,
                 .form = Form::reference,
                 .cib = "site",
-                .help = "The site where it runs when nothing is wrong"});
+                .help = "The site where the VM runs in normal operation"});
     file.value("luns", VmDisks{vm},
                {.required = true,
                 .low = 1,
                 .help = "The LUNs that its disks are on, or LUN/VOLUME for one volume of a LUN"});
-    file.value("config", vm.config,
-               {.form = Form::path,
-                .cib = "config",
-                .help = "Its domain XML, at this path on every compute node. Without it "
-                        "/etc/twinsite/vm/NAME.xml"});
+    file.value(
+        "config", vm.config,
+        {.form = Form::path,
+         .cib = "config",
+         .help =
+             "Path of the domain XML on every compute node. Default: /etc/twinsite/vm/NAME.xml"});
     file.value("memory_mib", vm.memory_mib,
                {.cib = "hv_memory placement-strategy",
-                .help = "The most memory it may use; 0: it is placed without looking for room"});
+                .help = "Maximum memory; 0: placement ignores capacity"});
     file.value("cpus", vm.cpus, {.high = 65536, .help = "Its virtual CPUs; see cpu_overcommit"});
     file.value("priority", vm.priority,
                {.low = -1000,
                 .high = 1000,
                 .cib = "priority",
-                .help = "Where room is short, the highest run, and others stop for them"});
+                .help = "When capacity is short, VMs with a lower priority are stopped first"});
     file.value("shutdown_timeout", vm.shutdown_timeout,
                {.high = 86400,
                 .cib = "shutdown_timeout",
-                .help = "Seconds the guest gets to shut down before it is destroyed; 0: what the "
-                        "stop's timeout leaves"});
+                .help = "Seconds the guest has to shut down before it is destroyed; 0: derived "
+                        "from \"stop_timeout\""});
     file.value("start_timeout", vm.start_timeout,
                {.low = 10,
                 .high = 86400,
                 .default_value = Vm{}.start_timeout,
-                .help = "Seconds after which a start has failed"});
+                .help = "Timeout of the start operation, in seconds"});
     file.value("stop_timeout", vm.stop_timeout,
                {.low = 10,
                 .high = 86400,
                 .default_value = Vm{}.stop_timeout,
-                .help = "Seconds after which a stop has failed. A host that cannot stop a VM loses "
-                        "its power"});
-    file.value(
-        "monitor_scripts", vm.monitor_scripts,
-        {.form = Form::path,
-         .cib = "monitor_scripts",
-         .help =
-             "Programs on its host that check the application in the guest, with every monitor"});
+                .help = "Timeout of the stop operation, in seconds. A host that fails to stop a VM "
+                        "is fenced"});
+    file.value("monitor_scripts", vm.monitor_scripts,
+               {.form = Form::path,
+                .cib = "monitor_scripts",
+                .help = "Programs on the host that check the guest's application during each "
+                        "monitor operation"});
     file.value("guest_check", vm.guest_check,
                {.form = Form::word,
                 .cib = "guest_check OCF_CHECK_LEVEL",
-                .help = "A command in the guest, as a list of words, that its guest agent runs "
-                        "every minute. When it fails the VM is restarted"});
+                .help = "Command and arguments that the guest agent runs every minute. If it "
+                        "fails, the VM is restarted"});
     file.value(
         "after", vm.after,
         {.form = Form::reference, .help = "VMs that start before this one, when both start"});
     file.value("group", vm.group,
                {.form = Form::name, .help = "Any name; VMs of one group stay in one site"});
-    file.value("host", vm.host,
-               {.form = Form::reference,
-                .help = "The host in its home that it prefers. Without it VMs are spread"});
+    file.value(
+        "host", vm.host,
+        {.form = Form::reference,
+         .help = "Preferred host in the home site. By default, VMs are spread across the hosts"});
 }
 
 // ---- for the whole cluster
@@ -454,13 +450,13 @@ void describe(auto& file, Witness witness) {
     file.value("etcd", etcd.urls,
                {.form = Form::word,
                 .high = 5,
-                .help = "URLs of an etcd's members, like https://192.0.2.9:2379, one or three; the "
-                        "isolation policy \"arbitrated\" needs it"});
+                .help = "URLs of one or three etcd members, like https://192.0.2.9:2379; required "
+                        "by the isolation policy \"arbitrated\""});
     file.value("ca_file", etcd.ca_file,
                {.form = Form::path,
-                .help = "Authority of the etcd's certificate, in PEM. Without it the system's"});
+                .help = "CA certificate for etcd, in PEM format. Default: the system trust store"});
     file.value("certificate_file", etcd.certificate_file,
-               {.form = Form::path, .help = "Certificate that the hosts show to the etcd, in PEM"});
+               {.form = Form::path, .help = "Client certificate for etcd, in PEM format"});
     file.value("key_file", etcd.key_file,
                {.form = Form::path, .help = "Key of that certificate, readable by root only"});
 }
@@ -471,16 +467,16 @@ void describe(auto& file, Policy& policy) {
         "isolation", isolation,
         {.words = {"keep-home", "majority", "arbitrated"},
          .cib = "stonith-timeout stonith-watchdog-timeout",
-         .help = "What happens when the sites lose each other. keep-home: both go on with their "
-                 "own LUNs; when a whole site is lost, an operator decides. majority: the site "
-                 "that has the witness takes over, and the other resets itself. arbitrated: both "
-                 "go on with their own LUNs, and a site that is lost is taken over"});
+         .help = "Response to an inter-site link failure. keep-home: each site continues with its "
+                 "own LUNs, and site failover needs an operator. majority: the site with the "
+                 "witness's vote takes over, and the other self-fences. arbitrated: each site "
+                 "continues with its own LUNs, and site failover is automatic"});
     policy.isolation = isolation_of(isolation);
     file.value("failback", WhenToReturn{policy},
                {.cib = "cluster-recheck-interval",
-                .help = "When LUNs, and the VMs with them, go home after a repair: \"automatic\" "
-                        "(at once, the default), \"manual\", or at some hours only, like { "
-                        "\"window\": \"22:00-05:00\" }"});
+                .help = "When LUNs and their VMs return to the home site after a repair: "
+                        "\"automatic\" (immediately, the default), \"manual\", or in a time "
+                        "window, like { \"window\": \"22:00-05:00\" }"});
     file.value("vm_follows_lun", policy.vm_follows_lun,
                {.default_value = true,
                 .always_written = true,
@@ -489,68 +485,70 @@ void describe(auto& file, Policy& policy) {
     file.value("overflow", policy.overflow,
                {.default_value = true,
                 .always_written = true,
-                .help = "A VM that finds no room in the site of its LUN runs in the other. false: "
-                        "it does not run then"});
+                .help = "A VM may run in the other site if its LUN's site lacks capacity. false: "
+                        "it stays stopped"});
     file.value("storage_loss", policy.leave_without_storage,
                {.words = {"restart", "wait"},
                 .default_value = true,
                 .cib = "storage_loss_timeout",
-                .help = "What a VM does whose host lost only its storage network: restart on "
-                        "another host, or wait"});
+                .help = "Whether a VM restarts on another host or waits when its host loses only "
+                        "the storage network"});
     file.value("drain_unhealthy", policy.drain_unhealthy,
-               {.help = "VMs and LUNs leave a host whose sensors announce its end, where another "
-                        "has room for them; see twinsited(8)"});
+               {.help = "Evacuate a host whose sensors predict a hardware failure, if other hosts "
+                        "have capacity; see twinsited(8)"});
     file.value("cpu_overcommit", policy.cpu_overcommit,
                {.low = 1,
                 .high = 100,
-                .help = "How many CPUs of VMs a site may have for each CPU of its hosts. Without "
-                        "it they are not counted"});
+                .help = "Maximum ratio of virtual to physical CPUs in a site. Default: no limit"});
 }
 
 void describe(auto& file, Migration& migration) {
     file.value("transport", migration.transport,
                {.words = {"", "ssh", "tls", "tcp"},
                 .cib = "migration_transport",
-                .help = "How libvirt's daemons reach each other. Without it TLS"});
+                .help = "Transport between the libvirt daemons. Default: tls"});
     file.value("encrypt", migration.encrypt,
                {.cib = "migration_tls",
                 .help = "Send the guest's memory over TLS. \"deploy\" installs the certificates"});
     file.value("user", migration.user,
-               {.form = Form::word, .cib = "migration_user", .help = "User of that connection"});
+               {.form = Form::word,
+                .cib = "migration_user",
+                .help = "User name for the connection between the libvirt daemons"});
     file.value("network_suffix", migration.network_suffix,
                {.form = Form::word,
                 .cib = "migration_network_suffix",
-                .help = "Put behind a host's name to get its name in the migration network"});
+                .help = "Suffix that turns a host's name into its name in the migration network"});
     file.value("speed_mib", migration.speed_mib,
                {.high = 1000000,
                 .cib = "migration_speed",
-                .help = "MiB per second that a migration may take of the network; 0: all"});
-    file.value(
-        "downtime_ms", migration.downtime_ms,
-        {.high = 2000000,
-         .cib = "migration_downtime",
-         .help =
-             "Milliseconds that a guest may stand still at the end; 0: the hypervisor's default"});
+                .help = "Bandwidth limit for a migration, in MiB per second; 0: no limit"});
+    file.value("downtime_ms", migration.downtime_ms,
+               {.high = 2000000,
+                .cib = "migration_downtime",
+                .help = "Maximum pause at the end of a migration, in milliseconds; 0: the "
+                        "hypervisor's default"});
     file.value("auto_converge", migration.auto_converge,
                {.cib = "migration_auto_converge",
-                .help = "Slow a guest down that is too busy to be moved"});
+                .help = "Throttle a guest that changes memory faster than it can be copied"});
 }
 
 void describe(auto& file, Wire& wire) {
-    file.value("token_ms", wire.token_ms,
-               {.low = 500,
-                .high = 600000,
-                .default_value = Wire{}.token_ms,
-                .option = "token",
-                .help = "Milliseconds after which a silent node is lost"});
+    file.value(
+        "token_ms", wire.token_ms,
+        {.low = 500,
+         .high = 600000,
+         .default_value = Wire{}.token_ms,
+         .option = "token",
+         .help = "Token timeout: milliseconds until an unresponsive node is considered lost"});
     file.value("key_file", wire.key_file,
                {.form = Form::path,
                 .option = "keyfile",
-                .help = "The key that corosync-keygen made, the same on every node"});
+                .help = "Corosync's authentication key, identical on every node"});
     file.value("encryption", wire.encryption,
                {.default_value = true,
                 .option = "crypto_cipher",
-                .help = "false: whoever reaches the network can change the cluster"});
+                .help = "Encrypt and authenticate cluster traffic. false: anyone on the network "
+                        "can change the cluster"});
 }
 
 void describe(auto& file, Topology& topology) {
@@ -563,23 +561,23 @@ void describe(auto& file, Topology& topology) {
     file.value("sites", Sites{topology.sites},
                {.required = true, .help = "Exactly two, like { \"rz1\": {}, \"rz2\": {} }"});
     file.object("witness", Witness{topology.witness, topology.arbitration},
-                {.help = "A vote at a third place"});
+                {.help = "Witness at a third site"});
     file.named("nodes", topology.nodes,
                {.required = true,
                 .always_written = true,
-                .help = "The hosts, by the names that \"uname -n\" gives there"});
+                .help = "The hosts, named as \"uname -n\" prints them"});
     file.named("pdus", topology.pdus,
                {.always_written = true, .help = "Power distribution units that feed the nodes"});
     file.value("drbd", topology.drbd,
                {.words = {"8.4", "9"},
-                .help = "Version of DRBD for every mirror that names none. Without it 8.4"});
+                .help = "DRBD version of mirrors that do not specify one. Default: 8.4"});
     file.named("luns", topology.luns,
                {.always_written = true, .help = "Disks that are mirrored between the sites"});
     file.named("vms", topology.vms, {.always_written = true, .help = "Virtual machines"});
-    file.object("policy", topology.policy, {.help = "What happens when something fails"});
+    file.object("policy", topology.policy, {.help = "Failover and placement policies"});
     file.object("migration", topology.migration,
                 {.help = "How VMs migrate, as parameters of ocf_twinsite_vm(7)"});
-    file.object("corosync", topology.wire, {.help = "How the nodes talk to each other"});
+    file.object("corosync", topology.wire, {.help = "Corosync settings"});
 }
 
 } // namespace twinsite::site

@@ -94,16 +94,16 @@ TEST_F(Look, sees_a_volume_that_joined_and_is_not_promoted) {
 }
 
 TEST_F(Look, finds_out_whether_large_packets_come_back) {
-    EXPECT_EQ(look_for("192.0.2.7", runner, clock).error, "no network card leads there");
+    EXPECT_EQ(look_for("192.0.2.7", runner, clock).error, "there is no route to this address");
     runner.answers["ip"] = {
         .exit_code = 0, .out = "192.0.2.7 dev lo src 127.0.0.1 uid 0\n", .err = {}};
     EXPECT_THAT(look_for("192.0.2.7", runner, clock).error, HasSubstr("ping is missing"));
     runner.answers["ping"] = {.exit_code = 1, .out = {}, .err = {}};
-    EXPECT_EQ(look_for("192.0.2.7", runner, clock).error, "does not answer over lo");
+    EXPECT_EQ(look_for("192.0.2.7", runner, clock).error, "unreachable through lo");
     runner.answers["ping -n -q -c 2 -i 0.2 -W 1 -M do -s 56 192.0.2.7"] = {
         .exit_code = 0, .out = {}, .err = {}};
     EXPECT_THAT(look_for("192.0.2.7", runner, clock).error,
-                HasSubstr("bytes, the MTU of lo, do not come back"));
+                HasSubstr("bytes, the MTU of lo, are dropped"));
     runner.answers["ping"] = {.exit_code = 0, .out = {}, .err = {}};
     EXPECT_EQ(look_for("192.0.2.7", runner, clock).error, "");
 }
@@ -131,7 +131,7 @@ TEST_F(Look, reads_versions_as_the_programs_print_them) {
 TEST_F(Look, says_why_nothing_is_known_of_a_disk) {
     EXPECT_THAT(look_at_disk("/dev/no-such-disk", runner, clock).error,
                 HasSubstr("/dev/no-such-disk: No such file"));
-    EXPECT_THAT(look_at_disk("/dev/null", runner, clock).error, HasSubstr("no block device"));
+    EXPECT_THAT(look_at_disk("/dev/null", runner, clock).error, HasSubstr("not a block device"));
 }
 
 } // namespace

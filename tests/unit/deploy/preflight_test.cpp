@@ -93,15 +93,15 @@ TEST_F(Preflight, names_what_is_wrong_and_the_way_on) {
              {[](Reports& all) { all["rz1-b"].cluster = "payroll"; },
               "belongs to the cluster \"payroll\""},
              {[](Reports& all) { all["rz1-b"].cluster_error = "Corosync does not answer"; },
-              "which cluster it belongs to is unknown"},
-             {[](Reports& all) { all["rz1-b"].time_ms += 90'000; }, "90 s ahead of this host's"},
+              "its cluster membership is unknown"},
+             {[](Reports& all) { all["rz1-b"].time_ms += 90'000; }, "90 s ahead of this host,"},
              {[](Reports& all) { all["rz1-b"].memory_mib = 320; }, "the topology says 640"},
-             {[](Reports& all) { all["rz1-b"].reach.front().error = "does not answer over eth1"; },
-              "10.77.1.11: does not answer over eth1"},
+             {[](Reports& all) { all["rz1-b"].reach.front().error = "unreachable through eth1"; },
+              "10.77.1.11: unreachable through eth1"},
              {[](Reports& all) { disk_of(all, "rz1-a", "/dev/ubda").error = "/dev/ubda: No such"; },
               "/dev/ubda: No such"},
              {[](Reports& all) { disk_of(all, "rz1-a", "/dev/ubda").size_mib = 60; },
-              "60 MiB, and the topology says 64"},
+              "60 MiB, but the topology says 64"},
              {[](Reports& all) { disk_of(all, "rz1-a", "/dev/ubda").holds = {"ext4"}; },
               "add --use-disk rz1-a:/dev/ubda"},
          }) {
@@ -130,7 +130,8 @@ TEST_F(Preflight, names_nodes_with_other_files) {
     const auto findings = check_files(reports);
     ASSERT_EQ(findings.size(), 1U);
     EXPECT_EQ(findings.front().code, "configuration-differs");
-    EXPECT_THAT(findings.front().problem, HasSubstr("rz1-b has not the files of this host: /etc/"));
+    EXPECT_THAT(findings.front().problem,
+                HasSubstr("files on rz1-b differ from those on this host: /etc/"));
 }
 
 TEST_F(Preflight, names_the_node_whose_clock_is_not_that_of_the_others) {
