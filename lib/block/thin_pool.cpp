@@ -14,6 +14,7 @@
 #include <array>
 #include <cerrno>
 #include <cstring>
+#include <utility>
 #include <vector>
 
 namespace twinsite::block {
@@ -123,7 +124,14 @@ Result<std::optional<PoolFill>> pool_below(const std::filesystem::path& device,
     if (!S_ISBLK(facts.st_mode)) {
         return std::optional<PoolFill>();
     }
-    for (const dev_t each : below(facts.st_rdev, sys)) {
+    constexpr unsigned drbd_major = 147;
+    auto candidates = below(facts.st_rdev, sys);
+    if (major(facts.st_rdev) == drbd_major) { // the pool is below its backing device
+        for (const dev_t backing : std::exchange(candidates, {})) {
+            std::ranges::copy(below(backing, sys), std::back_inserter(candidates));
+        }
+    }
+    for (const dev_t each : candidates) {
         const auto status = TRY(target_status(each, "thin-pool"));
         if (!status.empty()) {
             return parse_pool_status(status).map(
