@@ -2,11 +2,11 @@
 // missing, so one that was interrupted is run again.
 #include "cli/command.hpp"
 #include "cli/commands.hpp"
+#include "cli/disks/new_disks.hpp"
 #include "cli/fleet.hpp"
 #include "cli/live.hpp"
 #include "cli/machines.hpp"
 #include "cli/rolling.hpp"
-#include "cli/running_copies.hpp"
 #include "cli/setup/certificates.hpp"
 #include "cli/setup/stages.hpp"
 #include "cli/vm/domains.hpp"
@@ -68,7 +68,7 @@ public:
             return report(options_, collected.error(), Exit::usage);
         }
         machines_.look(Machines::Scope::everything);
-        if (const auto fit = judge(); !fit) {
+        if (const auto fit = judge().and_then([&] { return disks_.check(); }); !fit) {
             return report(options_, fit.error(), Exit::findings);
         }
         if (until == DeployUntil::checked) {
@@ -194,38 +194,20 @@ private:
 
     Status prepare_for_files() {
         TRY(machines_.take(deploy::sample_cluster_steps(machines_.reports())));
-        return join_volumes();
-    }
-
-    /// Running mirrors take their new volumes, before their files name them.
-    Status join_volumes() {
-        auto steps = TRY(steps_to_join(machines_, topology_));
-        if (!steps.empty()) {
-            if (const auto pools = deploy::pool_steps(topology_, machines_.reports());
-                !pools.empty()) {
-                TRY(machines_.take(pools));
-                machines_.look(Machines::Scope::storage);
-                steps = TRY(steps_to_join(machines_, topology_)); // what is on the new disks
-            }
-            TRY(machines_.take(steps));
-            machines_.look(Machines::Scope::storage);
-        }
-        return machines_.take(deploy::promotion_steps(topology_, machines_.reports()));
+        return disks_.prepare();
     }
 
     Status show_plan() {
         const Progress& progress = machines_.progress();
         const auto show = [&](const std::vector<Step>& steps) { machines_.preview(steps); };
-        const auto joining = TRY(steps_to_join(machines_, topology_));
+        const auto disk_steps = TRY(disks_.preview());
         show(deploy::sample_cluster_steps(machines_.reports()));
         for (const auto& [node, said] : machines_.reports()) {
             for (const std::string& path : said.differing) {
                 progress.would(node, "write " + path);
             }
         }
-        show(deploy::pool_steps(topology_, machines_.reports()));
-        show(joining);
-        show(deploy::mirror_steps(topology_, machines_.reports(), named_));
+        show(disk_steps);
         show(migration_steps_);
         show(deploy::service_steps(topology_, machines_.reports()));
         progress.would(own_name(), "twinsite apply --yes");
@@ -242,14 +224,12 @@ private:
     }
 
     Status prepare_nodes() {
-        // Their files come last: with a file, DRBD looks for the disk.
-        TRY(machines_.take(deploy::pool_steps(topology_, machines_.reports())));
         TRY(machines_.write_files());
         const auto services = deploy::service_steps(topology_, machines_.reports());
         if (!is_addition() || !services.empty()) { // a new VM does not depend on the PDUs
             TRY(machines_.take(deploy::fencing_steps(topology_, machines_.reports())));
         }
-        TRY(machines_.take(deploy::mirror_steps(topology_, machines_.reports(), named_)));
+        TRY(disks_.create_mirrors());
         TRY(set_up_migration());
         TRY(define_chap_secrets(topology_));
         TRY(machines_.take(services));
@@ -299,6 +279,7 @@ private:
     const site::Topology& topology_;
     std::set<std::string> named_;
     Machines machines_;
+    NewDisks disks_{machines_, topology_, named_};
     std::vector<Step> migration_steps_;
 };
 

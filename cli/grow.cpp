@@ -1,6 +1,7 @@
 // A LUN that becomes larger while its VMs run: both disks, the mirror, then the guests.
 #include "cli/commands.hpp"
 #include "cli/disks/guests.hpp"
+#include "cli/disks/mirror_growth.hpp"
 #include "cli/edited_topology.hpp"
 #include "cli/live.hpp"
 #include "cli/machines.hpp"
@@ -63,16 +64,9 @@ Status grow(Machines& machines, const site::Topology& topology, const NamedDisk&
         return fail(ErrorKind::unreachable, fmt::format("{}: {}", machines.silent().begin()->first,
                                                         machines.silent().begin()->second));
     }
-    const auto steps =
-        TRY(deploy::growth_steps(topology, machines.reports(), *disk.lun, *disk.volume));
-    TRY(machines.take(steps));
+    const std::int64_t bytes = TRY(grow_mirror(machines, topology, disk));
     const auto live = TRY(look_at_cluster());
-    const std::string home = TRY(promoted_on(live.state, *disk.lun));
-    const auto size = TRY(machines.run(
-        {.node = home,
-         .what = "read the new size",
-         .program = {.argv = {"blockdev", "--getsize64", disk.volume->device}, .input = {}}}));
-    return machines.take(tell_guests(topology, disk, live.state, std::string(trim(size.out))));
+    return machines.take(tell_guests(topology, disk, live.state, std::to_string(bytes)));
 }
 
 } // namespace
@@ -103,16 +97,16 @@ Exit run_lun_grow(const Options& options, const GrowOptions& how) {
                    how.name, old->volume->size_mib, how.size_mib);
         return Exit::fine;
     }
-    const auto next = put_topology(options, edited->text, true);
+    const auto next = put_topology(options, edited->text, false);
     if (!next) {
         return report(options, next.error(), Exit::findings);
     }
     Machines machines(*next, edited->topology);
     const auto disk = find_disk(edited->topology, how.name);
-    const auto done =
-        machines.collect_files().and_then([&] { return grow(machines, edited->topology, *disk); });
-    return done ? run_sync(*next, true)
-                : report(options, done.error().in("not finished, run it again"), Exit::findings);
+    const auto done = machines.collect_files()
+                          .and_then([&] { return grow(machines, edited->topology, *disk); })
+                          .and_then([&] { return put_topology(options, edited->text, true); });
+    return done ? run_sync(options, true) : report(options, done.error(), Exit::findings);
 }
 
 } // namespace twinsite::cli

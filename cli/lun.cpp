@@ -4,7 +4,7 @@
 #include "cli/removal.hpp"
 
 #include <twinsite/config/topology_file.hpp>
-#include <twinsite/deploy/volumes.hpp>
+#include <twinsite/deploy/node_files.hpp>
 
 #include <fmt/format.h>
 
@@ -17,7 +17,7 @@ namespace {
 using deploy::Step;
 
 /// What remains of a LUN that the cluster has given up.
-std::vector<Step> leftovers(const site::Topology& before, const site::Lun& lun, bool delete_data) {
+std::vector<Step> leftovers(const site::Lun& lun) {
     std::vector<Step> steps;
     for (const std::string& member : lun.members()) {
         steps.push_back(
@@ -25,10 +25,6 @@ std::vector<Step> leftovers(const site::Topology& before, const site::Lun& lun, 
              .what = fmt::format("forget the mirror {}", lun.name),
              .program = {.argv = {"rm", "-f", "--", fmt::format("/etc/drbd.d/{}.res", lun.name)},
                          .input = {}}});
-    }
-    for (const site::Volume& volume : delete_data ? lun.volumes : std::vector<site::Volume>()) {
-        const auto more = deploy::deletion_steps(before, volume);
-        steps.insert(steps.end(), more.begin(), more.end());
     }
     return steps;
 }
@@ -49,6 +45,9 @@ Exit run_lun_add(const Options& options, const AddLunOptions& add) {
     }
     if (lun->mirror.drbd == loaded.topology->drbd) {
         lun->mirror.drbd.clear(); // it follows the cluster's
+    }
+    if (lun->mirror.secret_file.empty()) {
+        lun->mirror.secret_file = deploy::mirror_secret_file;
     }
     return add_and_deploy(options, setting("luns", lun->name, config::to_text(*lun)), add.yes,
                           add.use_disks);
@@ -73,15 +72,18 @@ Exit run_lun_remove(const Options& options, const RemoveOptions& remove) {
                            : fmt::format("--confirm says {}, not {}", remove.again, remove.name)},
                       Exit::usage);
     }
-    return take_away(
-        options, before,
-        {.section = "luns",
-         .names = {remove.name},
-         .clean_up =
-             [&] {
-                 return Machines(options, before).take(leftovers(before, *lun, remove.delete_data));
-             }},
-        remove.yes);
+    std::vector<NamedDisk> disks;
+    disks.reserve(lun->volumes.size());
+    for (const site::Volume& volume : lun->volumes) {
+        disks.push_back({&*lun, &volume});
+    }
+    return take_away(options, before,
+                     {.section = "luns",
+                      .names = {remove.name},
+                      .clean_up = [&] { return Machines(options, before).take(leftovers(*lun)); },
+                      .disks = std::move(disks),
+                      .delete_data = remove.delete_data},
+                     remove.yes);
 }
 
 } // namespace twinsite::cli

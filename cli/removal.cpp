@@ -1,9 +1,12 @@
 #include "cli/removal.hpp"
 
+#include "cli/disks/unused.hpp"
 #include "cli/edited_topology.hpp"
+#include "cli/machines.hpp"
 #include "cli/prediction.hpp"
 
 #include <twinsite/config/topology_file.hpp>
+#include <twinsite/deploy/volumes.hpp>
 
 #include <fmt/format.h>
 
@@ -51,6 +54,32 @@ Status changes_nothing_else(const site::Topology& before, const site::Topology& 
                                   site::to_text(*other)));
 }
 
+Status check_disks_may_leave(const site::Topology& before, const Removal& removal) {
+    TRY(removal.disks.empty() ? Status() : prove_unused(before, removal.disks));
+    return removal.delete_data ? prove_ours(removal.disks) : Status();
+}
+
+std::vector<deploy::Step> data_deletions(const site::Topology& before, const Removal& removal) {
+    std::vector<deploy::Step> steps;
+    if (removal.delete_data) {
+        for (const NamedDisk& disk : removal.disks) {
+            std::ranges::copy(deploy::deletion_steps(before, *disk.volume),
+                              std::back_inserter(steps));
+        }
+    }
+    return steps;
+}
+
+Status finish_removal(const Options& options, const site::Topology& before,
+                      const Removal& removal) {
+    TRY(removal.clean_up ? removal.clean_up() : Status());
+    if (!removal.delete_data) {
+        return {};
+    }
+    TRY(check_disks_may_leave(before, removal)); // minutes may have passed
+    return Machines(options, before).take(data_deletions(before, removal));
+}
+
 } // namespace
 
 Status try_removal(const Options& options, const site::Topology& before, const Removal& removal) {
@@ -65,7 +94,14 @@ Exit take_away(const Options& options, const site::Topology& before, const Remov
     if (!preview) {
         return report(options, preview.error(), Exit::findings);
     }
+    if (const auto unused = check_disks_may_leave(before, removal); !unused) {
+        return report(options, unused.error(), exit_for_error(unused.error()));
+    }
     if (!yes) {
+        for (const deploy::Step& step : data_deletions(before, removal)) {
+            fmt::print(options.json ? stderr : stdout, "{}: would permanently {}\n", step.node,
+                       step.what);
+        }
         return run_plan(*preview);
     }
     if (const auto alone = changes_nothing_else(before, edited->topology); !alone) {
@@ -76,7 +112,7 @@ Exit take_away(const Options& options, const site::Topology& before, const Remov
     if (applied != Exit::fine) {
         return applied;
     }
-    const auto done = (removal.clean_up ? removal.clean_up() : Status()).and_then([&] {
+    const auto done = finish_removal(options, before, removal).and_then([&] {
         return put_topology(options, edited->text, true);
     });
     return done ? run_sync(options, true)

@@ -3,6 +3,7 @@
 
 #include "cli/command.hpp"
 #include "cli/commands.hpp"
+#include "cli/names.hpp"
 
 #include <twinsite/base/result.hpp>
 #include <twinsite/site/topology.hpp>
@@ -21,6 +22,8 @@ struct Removal {
     std::function<Result<std::string>(std::string text)> prepare{};
     /// When the cluster has forgotten them; may run again after an interruption.
     std::function<Status()> clean_up{};
+    std::vector<NamedDisk> disks{}; ///< the volumes that leave; nothing may use them
+    bool delete_data = false;       ///< their logical volumes are deleted after clean_up
 };
 
 /// What take_away() would refuse, before anything is done. Errors: invalid_config when the topology

@@ -50,15 +50,36 @@ Result<RunningCopy> copy_on(Machines& machines, const site::Lun& lun, const std:
 
 /// Their metadata are made before the first node takes the volume.
 Result<std::vector<Step>> steps_for_disks(Machines& machines, const site::Topology& topology,
-                                          const site::Lun& lun, const site::Volume& volume) {
-    auto disks = deploy::new_disks(topology, machines.reports(), volume);
+                                          const site::Lun& lun, const site::Volume& volume,
+                                          const deploy::Reports& proven) {
+    auto disks = deploy::new_disks(topology, proven, volume);
     for (deploy::NewDisk& disk : disks) {
+        if (std::ranges::any_of(proven.at(disk.at.node).disks, [&](const auto& each) {
+                return each.device == disk.at.disk && !each.missing;
+            })) {
+            disk.bytes = TRY(disk_bytes(machines, disk.at));
+        }
         if (deploy::may_have_generation(machines.reports(), disk.at)) {
             const auto said = TRY(machines.run(deploy::ask_for_generation(lun, volume, disk.at)));
             disk.generation = TRY(deploy::generation_in(said));
         }
     }
     return deploy::metadata_steps(lun, volume, disks, new_generation());
+}
+
+std::ptrdiff_t copies_lacking(const std::vector<RunningCopy>& copies, const site::Volume& volume) {
+    return std::ranges::count_if(copies, [&](const RunningCopy& copy) {
+        return copy.changes.joining.contains(volume.drbd_minor());
+    });
+}
+
+/// A mirror that lacks all of its volumes is only about to start.
+bool joins_everywhere(const std::vector<RunningCopy>& copies, const site::Lun& lun,
+                      const site::Volume& volume) {
+    return copies_lacking(copies, volume) == std::ssize(copies) &&
+           std::ranges::any_of(lun.volumes, [&](const site::Volume& other) {
+               return copies_lacking(copies, other) == 0;
+           });
 }
 
 Error may_not_join(const site::Lun& lun, const std::string& node) {
@@ -90,7 +111,7 @@ bool lacks_metadata(const deploy::Reports& reports, const site::Lun& lun) {
 }
 
 Result<std::vector<Step>> steps_for_lun(Machines& machines, const site::Topology& topology,
-                                        const site::Lun& lun) {
+                                        const site::Lun& lun, const deploy::Reports& proven) {
     auto copies = TRY(running_copies(machines, lun));
     if (is_stopped(copies) && lacks_metadata(machines.reports(), lun)) {
         return fail(may_not_join(lun, copies.front().node));
@@ -98,12 +119,9 @@ Result<std::vector<Step>> steps_for_lun(Machines& machines, const site::Topology
     std::vector<Step> steps;
     std::size_t joining = 0;
     for (const site::Volume& volume : lun.volumes) {
-        const auto without =
-            std::count_if(copies.begin(), copies.end(), [&](const RunningCopy& copy) {
-                return copy.changes.joining.contains(volume.drbd_minor());
-            });
-        if (without == std::ssize(copies)) {
-            const auto more = TRY(steps_for_disks(machines, topology, lun, volume));
+        const auto without = copies_lacking(copies, volume);
+        if (joins_everywhere(copies, lun, volume)) {
+            const auto more = TRY(steps_for_disks(machines, topology, lun, volume, proven));
             steps.insert(steps.end(), more.begin(), more.end());
         }
         joining += without > 0 ? 1 : 0;
@@ -132,11 +150,40 @@ Result<std::vector<RunningCopy>> running_copies(Machines& machines, const site::
     return copies;
 }
 
-Result<std::vector<Step>> steps_to_join(Machines& machines, const site::Topology& topology) {
+Result<std::int64_t> disk_bytes(Machines& machines, const site::Replica& at) {
+    const auto output =
+        TRY(machines.run({at.node,
+                          "read the size of " + at.disk,
+                          {.argv = {"blockdev", "--getsize64", at.disk}, .input = {}}}));
+    return parse_integer(trim(output.out), 1, INT64_MAX).map_error([&](const Error&) {
+        return Error{ErrorKind::internal,
+                     fmt::format("{}: cannot read the size of {}: {}", at.node, at.disk,
+                                 printable(output.error_text(), 200))};
+    });
+}
+
+Result<std::set<std::string>> joining_devices(Machines& machines, const site::Topology& topology) {
+    std::set<std::string> devices;
+    for (const site::Lun& lun : topology.luns) {
+        if (lun.volumes.size() < 2) {
+            continue;
+        }
+        const auto copies = TRY(running_copies(machines, lun));
+        for (const site::Volume& volume : lun.volumes) {
+            if (joins_everywhere(copies, lun, volume)) {
+                devices.insert(volume.device);
+            }
+        }
+    }
+    return devices;
+}
+
+Result<std::vector<Step>> steps_to_join(Machines& machines, const site::Topology& topology,
+                                        const deploy::Reports& proven) {
     std::vector<Step> steps;
     for (const site::Lun& lun : topology.luns) {
         if (lun.volumes.size() > 1) {
-            const auto more = TRY(steps_for_lun(machines, topology, lun));
+            const auto more = TRY(steps_for_lun(machines, topology, lun, proven));
             steps.insert(steps.end(), more.begin(), more.end());
         }
     }

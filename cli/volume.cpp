@@ -99,8 +99,7 @@ Status take_when_free(Machines& machines, const std::vector<deploy::Step>& steps
 }
 
 /// The cluster does not export it any more.
-Status let_go(const Options& options, const site::Topology& before, const NamedDisk& disk,
-              bool delete_data) {
+Status let_go(const Options& options, const site::Topology& before, const NamedDisk& disk) {
     site::Topology after = before;
     site::Lun& lun = after.luns.at(static_cast<std::size_t>(disk.lun - before.luns.data()));
     std::erase(lun.volumes, *disk.volume);
@@ -108,8 +107,7 @@ Status let_go(const Options& options, const site::Topology& before, const NamedD
     TRY(machines.collect_files());
     machines.look(Machines::Scope::storage);
     auto copies = TRY(running_copies(machines, lun));
-    TRY(take_when_free(machines, deploy::leaving_steps(lun, *disk.volume, std::move(copies))));
-    return delete_data ? machines.take(deploy::deletion_steps(before, *disk.volume)) : Status();
+    return take_when_free(machines, deploy::leaving_steps(lun, *disk.volume, std::move(copies)));
 }
 
 } // namespace
@@ -132,7 +130,8 @@ Exit run_volume_add(const Options& options, AddVolumeOptions add) {
     if (!lun) {
         return report(options, lun.error(), Exit::usage);
     }
-    return add_and_deploy(options, adding(*loaded.topology, *lun, add.wish.name), add.yes);
+    return add_and_deploy(options, adding(*loaded.topology, *lun, add.wish.name), add.yes,
+                          add.use_disks);
 }
 
 Exit run_volume_remove(const Options& options, const RemoveOptions& remove) {
@@ -152,18 +151,20 @@ Exit run_volume_remove(const Options& options, const RemoveOptions& remove) {
         return report(options, may.error(),
                       may.error().kind == ErrorKind::invalid_config ? Exit::usage : Exit::findings);
     }
-    return take_away(
-        options, before,
-        {.section = "luns",
-         .names = {},
-         .prepare =
-             [&](const std::string& text) {
-                 return config::remove_member(
-                     text, std::array<std::string_view, 4>{"luns", disk->lun->name, "volumes",
-                                                           disk->volume->name});
-             },
-         .clean_up = [&] { return let_go(options, before, *disk, remove.delete_data); }},
-        remove.yes);
+    return take_away(options, before,
+                     {.section = "luns",
+                      .names = {},
+                      .prepare =
+                          [&](const std::string& text) {
+                              return config::remove_member(
+                                  text,
+                                  std::array<std::string_view, 4>{"luns", disk->lun->name,
+                                                                  "volumes", disk->volume->name});
+                          },
+                      .clean_up = [&] { return let_go(options, before, *disk); },
+                      .disks = {*disk},
+                      .delete_data = remove.delete_data},
+                     remove.yes);
 }
 
 } // namespace twinsite::cli

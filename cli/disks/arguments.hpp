@@ -11,7 +11,11 @@ inline CLI::Option* add_subject(CLI::App* command, std::string& subject) {
         ->required();
 }
 
-inline void add_no_freeze(CLI::App* command, bool& no_freeze) {
+inline void add_no_freeze(CLI::App* command, bool& no_freeze, unsigned& timeout_s) {
+    command->add_option("--freeze-timeout", timeout_s, "Time allowed for a guest to freeze")
+        ->type_name("SECONDS")
+        ->capture_default_str()
+        ->check(CLI::Range(1U, 1800U));
     command->add_flag("--no-freeze", no_freeze, "Do not ask guest agents to freeze file systems");
 }
 
@@ -26,7 +30,7 @@ inline void describe_snapshots(CLI::App& app, Arguments& all) {
     auto* create = add("create", "Take one of all disks of a VM or LUN", run_snapshot_create);
     add_subject(create, how.subject);
     create->add_option("NAME", how.name, "Its name; by default the date and time");
-    add_no_freeze(create, how.no_freeze);
+    add_no_freeze(create, how.no_freeze, how.freeze_timeout_s);
     add_subject(add("list", "Those on all nodes", run_snapshot_list), how.subject)->required(false);
     for (auto* command : {add("remove", "Remove one", run_snapshot_remove),
                           add("rollback", "Overwrite the disks with one; their VMs must be stopped",
@@ -41,7 +45,7 @@ inline void describe_snapshots(CLI::App& app, Arguments& all) {
     clone->add_option("VM", all.clone.vm, "The original; it goes on running")->required();
     clone->add_option("NAME", all.clone.name, "The name of the copy")->required();
     clone->add_option("--to", all.clone.to, "LUN or LUN/VOLUME that no VM uses")->required();
-    add_no_freeze(clone, all.clone.no_freeze);
+    add_no_freeze(clone, all.clone.no_freeze, all.clone.freeze_timeout_s);
     clone->add_flag("--yes", all.clone.yes, "Do it");
 }
 
@@ -57,7 +61,11 @@ inline void describe_backups(CLI::App& app, Arguments& all) {
     backup->add_option("--keep", all.backup.keep, "Then remove all but so many backups")
         ->check(CLI::Range(1U, 1U << 20));
     backup->add_flag("--full", all.backup.full, "Also write the blocks that are there already");
-    add_no_freeze(backup, all.backup.no_freeze);
+    backup
+        ->add_flag("--prune-only", all.backup.prune_only,
+                   "Apply --keep and delete unused blocks without making a backup")
+        ->excludes("--full");
+    add_no_freeze(backup, all.backup.no_freeze, all.backup.freeze_timeout_s);
 
     RestoreOptions& how = all.restore;
     auto* restore = runs(app.add_subcommand("restore", "List, verify or restore backups"), all,
@@ -75,6 +83,14 @@ inline void describe_backups(CLI::App& app, Arguments& all) {
     restore->add_flag("--verify", how.verify, "Only read the backup, and check its digests")
         ->excludes(yes)
         ->excludes(list);
+    restore
+        ->add_flag("--skip-damaged", how.skip_damaged,
+                   "Write zeros in place of damaged blocks and list them")
+        ->needs("--to");
+    restore
+        ->add_option("--config-to", how.config_to, "Extract only the saved domain XML and topology")
+        ->type_name("DIRECTORY")
+        ->excludes("--to", "--list", "--verify");
 }
 
 /// In no group, so that --help does not show them.

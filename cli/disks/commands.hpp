@@ -13,11 +13,15 @@ namespace twinsite::cli {
 /// MOVE's name is VM or VM:DISK.
 Exit run_move_disk(const Options& options, const MoveOptions& move);
 
+/// The Windows guest agent allows 60 s for the last stage of a freeze alone.
+inline constexpr unsigned default_freeze_timeout_s = 120;
+
 struct SnapshotOptions {
     std::string subject;
     std::string name;
     bool no_freeze = false;
     bool yes = false;
+    unsigned freeze_timeout_s = default_freeze_timeout_s;
 };
 Exit run_snapshot_create(const Options& options, const SnapshotOptions& how);
 Exit run_snapshot_list(const Options& options, const SnapshotOptions& how);
@@ -30,6 +34,7 @@ struct CloneOptions {
     std::string to; ///< a volume
     bool no_freeze = false;
     bool yes = false;
+    unsigned freeze_timeout_s = default_freeze_timeout_s;
 };
 Exit run_clone(const Options& options, const CloneOptions& how);
 
@@ -39,6 +44,8 @@ struct BackupOptions {
     unsigned keep = 0; ///< 0: all
     bool full = false;
     bool no_freeze = false;
+    unsigned freeze_timeout_s = default_freeze_timeout_s;
+    bool prune_only = false;
 };
 Exit run_backup(const Options& options, const BackupOptions& how);
 
@@ -50,7 +57,11 @@ struct RestoreOptions {
     bool list = false;
     bool verify = false;
     bool yes = false;
+    bool skip_damaged = false;
+    std::string config_to{};
 };
+/// Otherwise it needs neither a topology nor the cluster's lock.
+bool restores_into_cluster(const RestoreOptions& how);
 Exit run_restore(const Options& options, const RestoreOptions& how);
 
 // What these start on the nodes.

@@ -2,6 +2,7 @@
 
 #include "cli/command.hpp"
 #include "cli/disks/commands.hpp"
+#include "cli/disks/unused.hpp"
 
 #include <twinsite/backup/blocks.hpp>
 #include <twinsite/base/file.hpp>
@@ -134,14 +135,7 @@ Status check_unmarked(const site::Xml& cib, const std::string& vm) {
 
 Result<NamedDisk> find_unused(const site::Topology& topology, const std::string& name) {
     const NamedDisk disk = TRY(find_disk(topology, name));
-    TRY(site::check_unused(topology, *disk.lun, *disk.volume));
-    const auto live = TRY(look_at_cluster());
-    for (const site::Vm& vm : topology.vms) {
-        const auto move = site::disk_move_in(vm.name, site::mark_of(live.cib, vm.name));
-        if (move && move->to == name) {
-            TRY(check_unmarked(live.cib, vm.name));
-        }
-    }
+    TRY(prove_unused(topology, {disk}));
     return disk;
 }
 

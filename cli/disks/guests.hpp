@@ -41,7 +41,7 @@ Status set_mark(Session& through, const std::string& vm, const site::Values& val
 /// Error conflict: VM has a mark.
 Status check_unmarked(const site::Xml& cib, const std::string& vm);
 
-/// The volume NAME, to be overwritten. Error conflict: a VM lives on it, or is moving there.
+/// The volume NAME, to be overwritten. Errors: those of prove_unused().
 Result<NamedDisk> find_unused(const site::Topology& topology, const std::string& name);
 /// Error conflict: nowhere.
 Result<std::string> promoted_on(const site::ClusterState& state, const site::Lun& lun);

@@ -1,6 +1,7 @@
 // A running guest's disk is copied to another volume by its qemu; switchover.hpp has the end.
 #include "cli/command.hpp"
 #include "cli/disks/commands.hpp"
+#include "cli/disks/space.hpp"
 #include "cli/disks/switchover.hpp"
 #include "cli/edited_topology.hpp"
 #include "cli/names.hpp"
@@ -151,6 +152,7 @@ private:
             TRY(edit_topology(options_.topology, edit).map([](const EditedTopology&) {}));
         }
         plan.slice = TRY(slice_for(to, bytes));
+        TRY(check_space(to, bytes)); // qemu also writes the zeros
         plan.host = TRY(find_host());
         // It outlives this process, should that be killed.
         Session guard = TRY(session_with(own_name()));
@@ -196,7 +198,7 @@ private:
                                {device, "--xml", "/dev/fd/0", "--reuse-external", "--transient-job",
                                 "--synchronous-writes"}),
                          site::to_text(disk)));
-        TRY(await_copy(host, device, guard));
+        TRY(await_copy(host, device, *to.volume, guard));
         if (auto second = stand_by(plan.host)) { // a move can do without
             standby.emplace(*std::move(second));
         }
@@ -233,7 +235,9 @@ private:
         return mirror == nullptr ? std::nullopt : std::optional(*mirror);
     }
 
-    Status await_copy(Session& host, const std::string& device, Session& guard) const {
+    Status await_copy(Session& host, const std::string& device, const site::Volume& to,
+                      Session& guard) const {
+        NodeSessions nodes;
         SystemClock clock;
         Deadline deadline = Deadline::after(clock, longest_standstill);
         std::int64_t copied = 0;
@@ -254,6 +258,11 @@ private:
                 }
                 copied = now;
                 deadline = Deadline::after(clock, longest_standstill);
+            }
+            // A storage node that fails is no reason to stop: the LUN fails over.
+            if (const auto fits = check_space(nodes, to, 0);
+                !fits && fits.error().kind == ErrorKind::conflict) {
+                return fail(fits.error());
             }
             TRY(guard.keep_alive());
             clock.pause(Milliseconds(1000));

@@ -12,6 +12,7 @@
 #include <fmt/format.h>
 
 #include <ctime>
+#include <nlohmann/json.hpp>
 
 namespace twinsite::cli {
 
@@ -82,7 +83,8 @@ Status copy_for_clone(const Options& options, const site::Topology& topology,
             "The disk of {} would be copied to {}, which loses what it holds.", how.vm, how.to));
         return {};
     }
-    const Snapshots taken = TRY(storage.take(subject, backup::temporary, !how.no_freeze));
+    const Snapshots taken =
+        TRY(storage.take(subject, backup::temporary, !how.no_freeze, how.freeze_timeout_s));
     const Images images = TRY(storage.images(subject, taken));
     TRY(storage.fill({how.to}, images, true));
     return storage.discard();
@@ -98,7 +100,7 @@ Exit run_snapshot_create(const Options& options, const SnapshotOptions& how) {
         TRY(backup::check_snapshot_name(name));
         const Subject subject = TRY(find_subject(topology, how.subject));
         Storage storage(options, topology);
-        Snapshots taken = TRY(storage.take(subject, name, !how.no_freeze));
+        Snapshots taken = TRY(storage.take(subject, name, !how.no_freeze, how.freeze_timeout_s));
         TRY(storage.keep(taken));
         return find_snapshot(storage, subject.key, name).map([&](const auto& made) {
             show(options, made);
@@ -139,7 +141,7 @@ Exit run_snapshot_rollback(const Options& options, const SnapshotOptions& how) {
         const Snapshots found = TRY(find_snapshot(storage, subject.key, how.name));
         TRY(backup::check_rollback(found));
         const Images images = TRY(storage.images(subject, found));
-        TRY(storage.overwrite(subject, images, how.yes));
+        TRY(storage.overwrite(subject, images, how.yes, found));
         const std::string then = local_time(found.front().time);
         Progress(options).end(
             how.yes

@@ -1,8 +1,12 @@
 #include "cli/disks/storage.hpp"
 
 #include "cli/command.hpp"
+#include "cli/disks/image_writes.hpp"
+#include "cli/disks/unused.hpp"
 #include "cli/output.hpp"
+#include "cli/vm/domains.hpp"
 
+#include <twinsite/base/file.hpp>
 #include <twinsite/base/vm_conventions.hpp>
 #include <twinsite/site/disk_move.hpp>
 #include <twinsite/site/ids.hpp>
@@ -25,22 +29,27 @@ constexpr Milliseconds between_looks{2000};
 /// For the session of a command that was killed to clean up.
 constexpr Milliseconds to_clean_up{20000};
 
-Status check_stopped(const Subject& subject) {
-    const auto live = TRY(look_at_cluster());
-    for (const Subject::User& user : subject.users) {
-        const std::string& name = user.vm->name;
-        if (subject.is_vm() && subject.key != "vm:" + name) {
-            return fail(ErrorKind::conflict,
-                        fmt::format("{} uses the same disk, and would lose its data, too", name));
+bool can_snapshot(NodeSessions& nodes, const std::string& node, const site::Volume& volume) {
+    const auto listing = nodes.open(node).and_then(
+        [](Session* there) { return there->run(backup::list_command()); });
+    Snapshot trial;
+    return listing &&
+           backup::create_command(
+               trial, std::ranges::find(volume.replicas, node, &site::Replica::node)->disk,
+               *listing);
+}
+
+/// A Windows guest learns from a new generation ID that its disks have been reverted.
+Status renew_generation_id(NodeSessions& nodes, const site::Topology& topology,
+                           const site::Vm& vm) {
+    const std::string old = TRY(read_file(vm.config));
+    const std::string renewed = TRY(with_new_genid(old));
+    for (const site::Node& node : topology.nodes) {
+        if (renewed == old || (!node.compute && node.name != own_name())) {
+            continue;
         }
-        if (site::disk_move_in(name, site::mark_of(live.cib, name))) {
-            return check_unmarked(live.cib, name);
-        }
-        if (const std::string host = TRY(host_of(live.state, name)); !host.empty()) {
-            return fail(
-                ErrorKind::conflict,
-                fmt::format("{} runs on {}: stop it first (\"pcs resource disable {} --wait\")",
-                            name, host, site::vm_id(name)));
+        if (Session* there = TRY(nodes.unless_down(node.name))) {
+            TRY(there->ask({"put", vm.config, renewed}));
         }
     }
     return {};
@@ -59,26 +68,16 @@ Storage::Storage(const Options& options, const site::Topology& topology, bool qu
         }
     }) {}
 
-Result<Session*> Storage::session(const std::string& node) {
-    if (!sessions_.contains(node)) {
-        sessions_.emplace(node, session_with(node));
-    }
-    return sessions_.at(node).map([](Session& open) { return &open; });
-}
-
 Status Storage::all_answered() const {
-    for (const auto& [node, opened] : sessions_) {
-        if (!opened) {
-            return fail(opened.error().in("a node that may have snapshots does not answer"));
-        }
-    }
-    return {};
+    return nodes_.all_reached().map_error([](const Error& error) {
+        return error.in("a node that may have snapshots does not answer");
+    });
 }
 
 Result<Snapshots> Storage::list(const std::string& key) {
     Snapshots all;
     for (const site::Node& node : topology_.nodes) {
-        Session* there = node.storage ? session(node.name).value_or(nullptr) : nullptr;
+        Session* there = node.storage ? nodes_.open(node.name).value_or(nullptr) : nullptr;
         auto listing = there == nullptr ? std::string() : there->run(backup::list_command());
         if (!listing && listing.error().kind != ErrorKind::not_installed) {
             return fail(listing.error());
@@ -92,22 +91,22 @@ Result<Snapshots> Storage::list(const std::string& key) {
 }
 
 Status Storage::remove(const Snapshots& snapshots) {
+    TRY(backup::check_supported(snapshots));
     for (const Snapshot& snapshot : snapshots) {
         tell_(snapshot.node, "remove " + snapshot.path);
-        Session* node = TRY(session(snapshot.node));
+        Session* node = TRY(nodes_.open(snapshot.node));
         TRY(node->execute(backup::remove_command(snapshot)));
     }
     return {};
 }
 
 Result<backup::Copy> Storage::look_at_copy(const site::Lun& lun, const std::string& node) {
-    Session* there = TRY(session(node));
-    const std::string roles = TRY(there->run({"drbdadm", "role", lun.name}));
-    const std::string states = TRY(there->run({"drbdadm", "dstate", lun.name}));
-    return backup::copy_from(lun, node, roles, states);
+    Session* there = TRY(nodes_.open(node));
+    return replica_state(*there, lun);
 }
 
-Result<std::string> Storage::node_for(const site::Lun& lun) {
+Result<std::string> Storage::node_for(const site::DomainDisk& disk) {
+    const site::Lun& lun = *disk.lun;
     if (!copies_.contains(&lun)) {
         std::vector<backup::Copy> all;
         for (const site::Replica& replica : lun.replicas()) {
@@ -119,7 +118,11 @@ Result<std::string> Storage::node_for(const site::Lun& lun) {
                       fmt::format("a copy of {} is left out: {}", lun.name, copy.error().message));
             }
         }
-        const backup::Copy chosen = TRY(backup::choose_copy(topology_, lun, all));
+        const backup::Copy preferred = TRY(backup::choose_copy(topology_, lun, all));
+        std::erase_if(all, [&](const backup::Copy& copy) {
+            return !can_snapshot(nodes_, copy.node, *disk.volume);
+        });
+        const backup::Copy chosen = backup::choose_copy(topology_, lun, all).value_or(preferred);
         copies_.emplace(&lun, chosen);
     }
     return copies_.at(&lun).node;
@@ -129,7 +132,7 @@ Result<std::string> Storage::node_for(const site::Lun& lun) {
 /// command's: its node has lost power.
 Status Storage::make_way(const Subject& subject, const std::string& name) {
     for (const site::Node& node : topology_.nodes) {
-        if (Session* there = node.storage ? session(node.name).value_or(nullptr) : nullptr) {
+        if (Session* there = node.storage ? nodes_.open(node.name).value_or(nullptr) : nullptr) {
             TRY(there->lock(fmt::format("/run/twinsite-snapshot-{}.lock", subject.key), to_clean_up)
                     .map_error([&](const Error& error) {
                         return error.in("another snapshot or backup of it is under way");
@@ -168,7 +171,8 @@ Status Storage::check_copies(bool current) {
     return {};
 }
 
-Result<Snapshots> Storage::take(const Subject& subject, const std::string& name, bool freeze) {
+Result<Snapshots> Storage::take(const Subject& subject, const std::string& name, bool freeze,
+                                unsigned freeze_timeout_s) {
     TRY(make_way(subject, name));
     Snapshots taken;
     std::vector<std::function<Status()>> steps;
@@ -178,8 +182,8 @@ Result<Snapshots> Storage::take(const Subject& subject, const std::string& name,
             continue;
         }
         Snapshot snapshot{subject.key, name, time, disk.place};
-        snapshot.node = TRY(node_for(*disk.lun));
-        Session* node = TRY(session(snapshot.node));
+        snapshot.node = TRY(node_for(disk));
+        Session* node = TRY(nodes_.open(snapshot.node));
         snapshot.bytes = TRY(size_of(*node, *disk.volume));
         const std::string listing = TRY(node->run(backup::list_command()));
         const auto below =
@@ -203,17 +207,21 @@ Result<Snapshots> Storage::take(const Subject& subject, const std::string& name,
         }
         return check_copies(true);
     };
-    const Quiesce how{.freeze = freeze, .pause = steps.size() > 1};
+    const Quiesce how{.freeze = freeze,
+                      .pause = steps.size() > 1,
+                      .freeze_timeout = std::chrono::seconds(freeze_timeout_s)};
     TRY(while_quiesced(topology_, subject, how, tell_, create_all));
     return taken;
 }
 
 Status Storage::keep(const Snapshots& snapshots) {
     for (const Snapshot& snapshot : snapshots) {
-        TRY(sessions_.at(snapshot.node)->execute(backup::finish_command(snapshot)));
+        Session* node = TRY(nodes_.open(snapshot.node));
+        TRY(node->execute(backup::finish_command(snapshot)));
     }
     for (const auto& [lun, copy] : copies_) {
-        TRY(sessions_.at(copy.node)->commit());
+        Session* node = TRY(nodes_.open(copy.node));
+        TRY(node->commit());
     }
     return {};
 }
@@ -221,7 +229,8 @@ Status Storage::keep(const Snapshots& snapshots) {
 Status Storage::discard() {
     for (const auto& [lun, copy] : copies_) {
         tell_(copy.node, "remove the snapshot of " + lun->name);
-        TRY(sessions_.at(copy.node)->undo());
+        Session* node = TRY(nodes_.open(copy.node));
+        TRY(node->undo());
     }
     return {};
 }
@@ -236,7 +245,7 @@ Result<Images> Storage::images(const Subject& subject, const Snapshots& snapshot
                         fmt::format("the snapshot does not have {}: the disks have changed since",
                                     disk.place));
         }
-        Session* node = TRY(session(snapshot->node));
+        Session* node = TRY(nodes_.open(snapshot->node));
         auto image = backup::image_of({node, snapshot->path, disk.offset}, disk.device,
                                       disk.bytes > 0 ? disk.bytes : snapshot->bytes);
         for (auto* access : {&image.digest, &image.read}) {
@@ -252,31 +261,9 @@ Result<Images> Storage::images(const Subject& subject, const Snapshots& snapshot
     return all;
 }
 
-Result<backup::Device> Storage::device_for(const site::DomainDisk& disk,
-                                           const backup::Image& image) {
-    const auto live = TRY(look_at_cluster());
-    const std::string name = TRY(promoted_on(live.state, *disk.lun));
-    Session* node = TRY(session(name));
-    const std::int64_t room = TRY(disk.bytes > 0 ? disk.bytes : size_of(*node, *disk.volume));
-    TRY(check_fits({disk.lun, disk.volume}, room, image.bytes));
-    return backup::Device{node, disk.volume->device, disk.offset};
-}
-
-Status Storage::write(const Images& images, const std::vector<backup::Device>& devices) {
-    for (std::size_t i = 0; i < images.size(); ++i) {
-        const std::string& node = devices[i].session->name();
-        tell_(node, fmt::format("write {} ({}) to {}", images[i].name, in_mib(images[i].bytes),
-                                devices[i].path));
-        const auto written = backup::write_image(images[i], devices[i]);
-        if (!written) {
-            return fail(written.error().in("not finished, run it again"));
-        }
-    }
-    return {};
-}
-
-Status Storage::overwrite(const Subject& subject, const Images& images, bool yes) {
-    std::vector<backup::Device> devices;
+Status Storage::overwrite(const Subject& subject, const Images& images, bool yes,
+                          const Snapshots& sources) {
+    ImageWrites writes(nodes_, sources);
     for (const backup::Image& image : images) {
         const auto disk = std::ranges::find(subject.disks, image.name, &site::DomainDisk::device);
         if (disk == subject.disks.end() || images.size() != subject.disks.size()) {
@@ -284,21 +271,25 @@ Status Storage::overwrite(const Subject& subject, const Images& images, bool yes
                         subject.key +
                             " had other disks then: restore them to empty volumes, with --to");
         }
-        devices.push_back(TRY(device_for(*disk, image)));
+        TRY(writes.add(image, *disk));
     }
-    TRY(check_stopped(subject));
+    TRY(prove_stopped(nodes_, topology_, subject));
     if (!yes) {
         return {};
     }
-    Session* here = TRY(session(own_name()));
+    TRY(writes.check_space(tell_));
+    TRY(prove_stopped(nodes_, topology_, subject));
+    Session* here = TRY(nodes_.open(own_name()));
     for (const Subject::User& user : subject.users) {
         TRY(set_mark(*here, user.vm->name,
                      {{site::finish_with, "twinsite " + options_.command_line},
                       {vm_attribute::start_refused, "its disks are only partly restored"}}));
     }
-    TRY(check_stopped(subject)); // one may have been started before it had its mark
-    TRY(write(images, devices));
+    TRY(prove_stopped(nodes_, topology_,
+                      subject)); // one may have been started before it had its mark
+    TRY(writes.write(tell_));
     for (const Subject::User& user : subject.users) {
+        TRY(renew_generation_id(nodes_, topology_, *user.vm));
         TRY(set_mark(*here, user.vm->name, {}));
     }
     return {};
@@ -311,12 +302,19 @@ Status Storage::fill(const std::vector<std::string>& volumes, const Images& imag
             ErrorKind::invalid_config,
             fmt::format("--to has to name one volume for each disk: {} in all", images.size()));
     }
-    std::vector<backup::Device> devices;
+    ImageWrites writes(nodes_);
+    std::vector<NamedDisk> disks;
     for (std::size_t i = 0; i < images.size(); ++i) {
         const NamedDisk to = TRY(find_unused(topology_, volumes[i]));
-        devices.push_back(TRY(device_for({{}, volumes[i], to.lun, to.volume}, images[i])));
+        TRY(writes.add(images[i], {{}, volumes[i], to.lun, to.volume}));
+        disks.push_back(to);
     }
-    return yes ? write(images, devices) : Status();
+    if (!yes) {
+        return {};
+    }
+    TRY(writes.check_space(tell_));
+    TRY(prove_unused(topology_, disks)); // calculating the space may have taken hours
+    return writes.write(tell_);
 }
 
 } // namespace twinsite::cli

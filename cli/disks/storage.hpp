@@ -1,7 +1,7 @@
 // The storage nodes: snapshots below the copies of the mirrors, and writing through the mirrors.
 #pragma once
 
-#include "cli/disks/guests.hpp"
+#include "cli/disks/node_sessions.hpp"
 #include "cli/disks/subject.hpp"
 
 #include <twinsite/backup/blocks.hpp>
@@ -27,7 +27,8 @@ public:
     Status remove(const Snapshots& snapshots);
 
     /// Unless they are kept, the nodes remove them when this ends, however it does.
-    Result<Snapshots> take(const Subject& subject, const std::string& name, bool freeze);
+    Result<Snapshots> take(const Subject& subject, const std::string& name, bool freeze,
+                           unsigned freeze_timeout_s);
     Status keep(const Snapshots& snapshots);
     /// Removes them now.
     Status discard();
@@ -38,23 +39,22 @@ public:
 
     /// Overwrites the disks of SUBJECT, whose VMs have to be stopped. Once it has begun, they do
     /// not start until it has been done to its end. Without YES it is only checked.
-    Status overwrite(const Subject& subject, const Images& images, bool yes);
+    /// SOURCES: of a rollback, the snapshots behind IMAGES.
+    Status overwrite(const Subject& subject, const Images& images, bool yes,
+                     const Snapshots& sources = {});
     /// The same for VOLUMES, one for each image, that no VM uses.
     Status fill(const std::vector<std::string>& volumes, const Images& images, bool yes);
 
 private:
-    Result<Session*> session(const std::string& node);
     Result<backup::Copy> look_at_copy(const site::Lun& lun, const std::string& node);
-    Result<std::string> node_for(const site::Lun& lun);
+    Result<std::string> node_for(const site::DomainDisk& disk);
     Status make_way(const Subject& subject, const std::string& name);
     Status check_copies(bool current);
-    Result<backup::Device> device_for(const site::DomainDisk& disk, const backup::Image& image);
-    Status write(const Images& images, const std::vector<backup::Device>& devices);
 
     const Options& options_;
     const site::Topology& topology_;
     Tell tell_;
-    std::map<std::string, Result<Session>> sessions_;
+    NodeSessions nodes_;
     std::map<const site::Lun*, backup::Copy> copies_; ///< that take() has chosen, as they were then
     TimePoint next_look_;
 };

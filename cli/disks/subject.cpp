@@ -51,9 +51,9 @@ bool may_touch(const Disks& of_vm, const Disks& others) {
     });
 }
 
-constexpr Milliseconds longest_hold{60000};
+constexpr Milliseconds to_snapshot{30000};
 constexpr Milliseconds for_the_agent{10000};
-constexpr Milliseconds to_freeze{30000};
+constexpr Milliseconds to_pause{30000};
 constexpr std::chrono::minutes to_migrate{5};
 
 class HeldGuest {
@@ -66,6 +66,7 @@ public:
     /// agent does not answer this question.
     Status look(Quiesce wished) {
         const bool runs = TRY(guest_is(host_, user_.domain, "running"));
+        how_.freeze_timeout = wished.freeze_timeout;
         how_.pause = wished.pause && runs;
         how_.freeze = wished.freeze && runs &&
                       host_.execute(virsh("domfsinfo", user_.domain), {}, for_the_agent);
@@ -83,9 +84,10 @@ public:
     }
 
     Status hold() {
+        const Milliseconds longest_hold = how_.freeze_timeout + to_snapshot;
         if (how_.freeze) {
             TRY(host_.defer(virsh("domfsthaw", user_.domain), longest_hold));
-            TRY(host_.execute(virsh("domfsfreeze", user_.domain), {}, to_freeze)
+            TRY(host_.execute(virsh("domfsfreeze", user_.domain), {}, how_.freeze_timeout)
                     .map_error([&](const Error& error) {
                         return error.in(fmt::format("{} does not freeze (--no-freeze does without)",
                                                     user_.vm->name));
@@ -93,14 +95,20 @@ public:
         }
         if (how_.pause) {
             TRY(host_.defer(virsh("resume", user_.domain), longest_hold));
-            TRY(host_.execute(virsh("suspend", user_.domain), {}, to_freeze));
+            TRY(host_.execute(virsh("suspend", user_.domain), {}, to_pause));
         }
         return {};
     }
 
     /// An error also when it has not held still until now.
-    Status release() {
+    Status release(const Tell& tell) {
         auto undone = host_.undo();
+        // Windows thaws after 10 s. The snapshots are still of one moment, as without an agent.
+        if (!undone && undone.error().message.find("fsfreeze is limited") != std::string::npos) {
+            tell(host_.name(),
+                 user_.vm->name + " thawed early; its snapshot is only crash-consistent");
+            return {};
+        }
         escaped_ = !undone && (how_.freeze || how_.pause);
         return escaped_ ? undone : Status();
     }
@@ -216,7 +224,7 @@ Status while_quiesced(const site::Topology& topology, const Subject& subject, Qu
         guest.announce(tell);
     }
     const Status done = all_at_once(guests, &HeldGuest::hold).and_then(work);
-    Status released = all_at_once(guests, &HeldGuest::release);
+    Status released = all_at_once(guests, [&](HeldGuest& guest) { return guest.release(tell); });
     Status followed;
     for (const HeldGuest& guest : guests) {
         const Status free = guest.follow();

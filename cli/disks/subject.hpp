@@ -4,6 +4,7 @@
 #include <twinsite/base/result.hpp>
 #include <twinsite/site/domain.hpp>
 
+#include <chrono>
 #include <functional>
 #include <string>
 #include <vector>
@@ -35,13 +36,14 @@ Result<Subject> find_subject(const site::Topology& topology, const std::string& 
 struct Quiesce {
     bool freeze = true; ///< file systems, where a guest agent answers
     bool pause = false; ///< CPUs: several volumes are to show one moment
+    std::chrono::seconds freeze_timeout{};
 };
 
 /// Tells that a node does something.
 using Tell = std::function<void(const std::string& node, const std::string& what)>;
 
 /// Calls WORK while the running guests of SUBJECT hold still. Their hosts let them go on by
-/// themselves when this process dies, or takes longer than a minute; that is an error.
+/// themselves when this process dies, or is silent for too long; that is an error.
 Status while_quiesced(const site::Topology& topology, const Subject& subject, Quiesce how,
                       const Tell& tell, const std::function<Status()>& work);
 

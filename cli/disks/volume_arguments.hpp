@@ -60,6 +60,7 @@ inline void describe_volumes(CLI::App& app, Arguments& all) {
         ->allow_extra_args(false);
     add->add_option("--name-first", wish.name_first,
                     "A name for the disk that a LUN without volumes has");
+    add_use_disk(add, all.add_volume.use_disks);
     add->add_flag("--yes", all.add_volume.yes, only_shown);
     add->callback(
         [&all] { all.action = [&all] { return run_volume_add(all.options, all.add_volume); }; });

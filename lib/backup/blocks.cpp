@@ -122,6 +122,11 @@ std::string digest_of(std::string_view bytes) {
     return fmt::format("{:02x}", fmt::join(digest, ""));
 }
 
+const std::string& zero_block_digest() {
+    static const std::string digest = digest_of(std::string(block_size, '\0'));
+    return digest;
+}
+
 Result<std::string> Image::checked(std::int64_t block, const std::string& expected) const {
     std::string data = TRY(read(block));
     if (std::ssize(data) != size_of(block, bytes) || digest_of(data) != expected) {
@@ -137,25 +142,6 @@ Image image_of(const Device& device, std::string name, std::int64_t bytes) {
         };
     };
     return {std::move(name), bytes, by("digest"), by("read")};
-}
-
-Result<std::int64_t> write_image(const Image& image, const Device& to) {
-    const Image there = image_of(to, image.name, image.bytes);
-    std::int64_t written = 0;
-    for (std::int64_t block = 0; block < image.blocks(); ++block) {
-        const std::string wanted = TRY(image.digest(block));
-        if (TRY(there.digest(block)) == wanted) {
-            continue;
-        }
-        std::string data = TRY(image.checked(block, wanted));
-        written += std::ssize(data);
-        if (TRY(ask(to, "write", block, std::move(data))) != wanted) {
-            return fail(ErrorKind::protocol,
-                        fmt::format("{}: {} does not keep what is written to block {}",
-                                    to.session->name(), to.path, block));
-        }
-    }
-    return written;
 }
 
 // Blocks of devices and files of stores, on the machine that has them.

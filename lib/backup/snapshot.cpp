@@ -1,4 +1,5 @@
 #include <twinsite/backup/snapshot.hpp>
+#include <twinsite/base/format_version.hpp>
 #include <twinsite/base/text.hpp>
 
 #include <fmt/format.h>
@@ -17,16 +18,14 @@ constexpr std::int64_t fullest_pool = 80;
 constexpr std::int64_t room_percent = 20;
 constexpr const char* finished_tag = "twinsite.finished";
 
-using Fields = std::map<std::string, std::string>;
+using deploy::LogicalVolume;
 
-/// "a=1,b=2". Neither names nor tags of LVM can hold a comma or a bar (lvm(8), VALID NAMES).
-Fields fields_in(std::string_view text, std::string_view separator) {
-    Fields fields;
-    for (const std::string& field : split(trim(text), separator)) {
-        const auto end = field.find('=');
-        fields[field.substr(0, end)] = field.substr(end + 1);
-    }
-    return fields;
+/// The tag is absent at version 1.
+Status check_tag_version(const LogicalVolume& volume) {
+    const auto version = volume.tags.find("twinsite.version");
+    return version == volume.tags.end()
+               ? Status()
+               : check_format_version(version->second, "snapshot " + volume.path);
 }
 
 /// What stands before its decimal point; -1 for none.
@@ -36,32 +35,21 @@ std::int64_t number_in(const std::string& text) {
         .value_or(-1);
 }
 
-Fields find_volume(std::string_view listing, const std::string& name) {
-    for (const std::string_view line : lines(listing)) {
-        Fields volume = fields_in(line, "|");
-        if (volume["LVM2_LV_PATH"] == name || volume["LVM2_LV_DM_PATH"] == name ||
-            volume["LVM2_LV_FULL_NAME"] == name) {
-            return volume;
-        }
-    }
-    return {};
-}
-
 /// lvcreate's options for it.
-Result<Words> room_for(Fields origin, std::string_view listing) {
-    if (origin["LVM2_SEGTYPE"] != "thin") {
-        const std::int64_t mib = (number_in(origin["LVM2_LV_SIZE"]) >> 20) * room_percent / 100 + 1;
-        if (number_in(origin["LVM2_VG_FREE"]) >> 20 < mib) {
+Result<Words> room_for(const LogicalVolume& origin, const deploy::Lvm& lvm) {
+    if (!origin.thin()) {
+        const std::int64_t mib = (origin.bytes >> 20) * room_percent / 100 + 1;
+        if (!lvm.check_allocation(origin.group, {mib << 20})) {
             return fail(ErrorKind::conflict,
                         fmt::format("a snapshot needs {} MiB free in the volume group {}", mib,
-                                    origin["LVM2_VG_NAME"]));
+                                    origin.group));
         }
         return Words{"--size", fmt::format("{}m", mib)};
     }
-    const std::string name = origin["LVM2_VG_NAME"] + "/" + origin["LVM2_POOL_LV"];
-    Fields pool = find_volume(listing, name);
-    const auto full =
-        std::max(number_in(pool["LVM2_DATA_PERCENT"]), number_in(pool["LVM2_METADATA_PERCENT"]));
+    const std::string& name = origin.pool;
+    const LogicalVolume* pool = lvm.find(name);
+    const auto full = static_cast<std::int64_t>(
+        pool == nullptr ? -1 : std::max(pool->data_percent, pool->metadata_percent));
     if (full < 0) {
         return fail(ErrorKind::conflict, fmt::format("LVM does not say how full {} is", name));
     }
@@ -93,6 +81,9 @@ std::string_view to_string(Snapshot::State state) {
     if (state == Snapshot::State::good) {
         return "good";
     }
+    if (state == Snapshot::State::unsupported) {
+        return "unsupported";
+    }
     return state == Snapshot::State::overflowed ? "overflowed" : "unfinished";
 }
 
@@ -107,6 +98,7 @@ Status check_snapshot_name(const std::string& name) {
 }
 
 Status check_rollback(const std::vector<Snapshot>& parts) {
+    TRY(check_supported(parts));
     for (const Snapshot& part : parts) {
         if (part.state != Snapshot::State::good) {
             return fail(ErrorKind::conflict,
@@ -125,33 +117,47 @@ Status check_rollback(const std::vector<Snapshot>& parts) {
 }
 
 Words list_command() {
-    const std::string columns =
-        "lv_path,lv_dm_path,lv_full_name,lv_name,vg_name,lv_size,vg_free,segtype,"
-        "pool_lv,data_percent,metadata_percent,lv_attr,lv_tags";
-    return {"lvs",           "--noheadings", "--nameprefixes", "--unquoted",
-            "--separator=|", "--units=b",    "--nosuffix",     "--options=" + columns};
+    return deploy::Lvm::list_command();
+}
+
+bool is_own_snapshot(const LogicalVolume& volume) {
+    return volume.tags.contains("twinsite.of") && check_tag_version(volume);
+}
+
+Status check_supported(const std::vector<Snapshot>& parts) {
+    for (const Snapshot& part : parts) {
+        if (part.state == Snapshot::State::unsupported) {
+            return fail(ErrorKind::conflict, fmt::format("{}: {}", part.node, part.problem));
+        }
+    }
+    return {};
 }
 
 std::vector<Snapshot> snapshots_in(const std::string& node, std::string_view listing) {
+    return snapshots_in(node, deploy::Lvm(listing));
+}
+
+std::vector<Snapshot> snapshots_in(const std::string& node, const deploy::Lvm& lvm) {
     std::vector<Snapshot> all;
-    for (const std::string_view line : lines(listing)) {
-        Fields volume = fields_in(line, "|");
-        Fields tags = fields_in(volume["LVM2_LV_TAGS"], ",");
+    for (const LogicalVolume& volume : lvm.volumes()) {
+        auto tags = volume.tags;
         Snapshot found{.subject = tags["twinsite.of"],
                        .name = tags["twinsite.name"],
                        .time = number_in(tags["twinsite.time"]),
                        .volume = tags["twinsite.volume"],
                        .bytes = number_in(tags["twinsite.bytes"]),
                        .node = node,
-                       .path = volume["LVM2_LV_PATH"]};
-        // lvs(8): the fifth letter is I or S for an invalid snapshot.
-        if (volume["LVM2_LV_ATTR"].find_first_of("IS", 4) == 4) {
+                       .path = volume.path};
+        const Status supported = check_tag_version(volume);
+        if (!supported) {
+            found.state = Snapshot::State::unsupported;
+            found.problem = supported.error().message;
+        } else if (volume.invalid) {
             found.state = Snapshot::State::overflowed;
         } else if (tags.contains(finished_tag)) {
             found.state = Snapshot::State::good;
         }
-        // A volume has one line for each of its segments.
-        if (!found.subject.empty() && found.bytes > 0 && std::ranges::count(all, found) == 0) {
+        if (!found.subject.empty() && (found.bytes > 0 || !supported)) {
             all.push_back(std::move(found));
         }
     }
@@ -160,22 +166,22 @@ std::vector<Snapshot> snapshots_in(const std::string& node, std::string_view lis
 
 Result<Words> create_command(Snapshot& snapshot, const std::string& disk,
                              std::string_view listing) {
-    Fields origin = find_volume(listing, disk);
-    if (origin.empty()) {
+    const deploy::Lvm lvm(listing);
+    const LogicalVolume* origin = lvm.find(disk);
+    if (origin == nullptr) {
         return fail(ErrorKind::conflict,
                     fmt::format("{} lies on {}, which is no logical volume: snapshots need LVM",
                                 snapshot.volume, disk));
     }
-    std::string name =
-        fmt::format("{}+{}+{}", origin["LVM2_LV_NAME"], snapshot.subject, snapshot.name);
+    std::string name = fmt::format("{}+{}+{}", origin->name, snapshot.subject, snapshot.name);
     std::ranges::replace(name, ':', '.');
-    snapshot.path = fmt::format("/dev/{}/{}", origin["LVM2_VG_NAME"], name);
-    Words argv = TRY(room_for(origin, listing));
+    snapshot.path = fmt::format("/dev/{}/{}", origin->group, name);
+    Words argv = TRY(room_for(*origin, lvm));
     argv.insert(argv.begin(), {"lvcreate", "--snapshot", "--permission", "r", "--name", name});
     for (const std::string& tag : tags_of(snapshot)) {
         argv.insert(argv.end(), {"--addtag", tag});
     }
-    argv.push_back(origin["LVM2_LV_FULL_NAME"]);
+    argv.push_back(origin->full_name);
     return argv;
 }
 
@@ -195,7 +201,12 @@ Copy copy_from(const site::Lun& lun, const std::string& node, std::string_view r
         return {node, true, all_begin(disk_states, "UpToDate")};
     }
     // One that has lost its peer still calls itself up to date; an asynchronous one always lags.
-    return {node, false, lun.mirror.protocol == "C" && all_begin(disk_states, "UpToDate/UpToDate")};
+    // DRBD 9 lists every peer, and the one that is not connected may be the promoted one.
+    return {node, false,
+            lun.mirror.protocol == "C" && all_begin(disk_states, "UpToDate/UpToDate") &&
+                std::ranges::all_of(split(disk_states, "/ \r\n"), [](const std::string& state) {
+                    return state == "UpToDate" || state == "Diskless";
+                })};
 }
 
 Result<Copy> choose_copy(const site::Topology& topology, const site::Lun& lun,

@@ -1,4 +1,5 @@
 #include <twinsite/backup/store.hpp>
+#include <twinsite/base/format_version.hpp>
 #include <twinsite/base/text.hpp>
 
 #include <fmt/format.h>
@@ -9,7 +10,7 @@ namespace twinsite::backup {
 
 namespace {
 
-constexpr std::string_view heading = "twinsite-backup 1";
+constexpr std::string_view heading = "twinsite-backup";
 constexpr std::string_view suffix = ".manifest";
 constexpr std::size_t digest_size = 64;
 constexpr std::int64_t largest_number = std::int64_t{1} << 60;
@@ -68,7 +69,7 @@ Status lock(Session& session, const std::string& folder) {
 } // namespace
 
 std::string to_text(const Manifest& manifest) {
-    std::string text = fmt::format("{}\nmade {} {}\n", heading, manifest.cluster, manifest.time);
+    std::string text = fmt::format("{} 1\nmade {} {}\n", heading, manifest.cluster, manifest.time);
     for (const auto& [name, digest] : manifest.files) {
         text += fmt::format("file {} {}\n", name, digest);
     }
@@ -79,11 +80,16 @@ std::string to_text(const Manifest& manifest) {
 }
 
 Result<Manifest> parse_manifest(std::string_view text) {
+    const auto first = split(text.substr(0, text.find('\n')));
+    const bool recognized = !first.empty() && first.front() == heading;
+    if (recognized && first.size() > 1) {
+        TRY(check_format_version(first[1], "the manifest"));
+    }
     const std::string_view body = text.substr(0, text.rfind("\nend ") + 1);
     const auto all = lines(body);
     Manifest manifest;
     const bool whole = text.substr(body.size()) == last_line_for(body) && !all.empty() &&
-                       all.front() == heading &&
+                       recognized &&
                        std::all_of(all.begin() + 1, all.end(),
                                    [&](auto line) { return take_line(manifest, line); }) &&
                        !manifest.disks.empty() &&
@@ -91,9 +97,30 @@ Result<Manifest> parse_manifest(std::string_view text) {
                            return std::ssize(disk.digests) == Image{disk.name, disk.bytes}.blocks();
                        });
     if (!whole) {
-        return fail(ErrorKind::protocol, "damaged, or written by a newer twinsite");
+        return fail(ErrorKind::protocol, "the manifest is damaged");
     }
     return manifest;
+}
+
+std::string describe_blocks(const Manifest& manifest, const std::set<std::string>& digests) {
+    const auto listed = [&](const std::string& digest) { return digests.contains(digest); };
+    std::vector<std::string> parts;
+    for (const Manifest::Disk& disk : manifest.disks) {
+        const auto& all = disk.digests;
+        for (auto at = std::ranges::find_if(all, listed); at != all.end();) {
+            const auto end = std::find_if_not(at, all.end(), listed);
+            parts.push_back(
+                fmt::format("{} bytes {}-{}", disk.name, (at - all.begin()) * block_size,
+                            std::min(disk.bytes, (end - all.begin()) * block_size) - 1));
+            at = std::find_if(end, all.end(), listed);
+        }
+    }
+    for (const auto& [name, digest] : manifest.files) {
+        if (listed(digest)) {
+            parts.push_back(name);
+        }
+    }
+    return join(parts, ", ");
 }
 
 std::string Store::manifest_path(std::int64_t number) const {
@@ -118,6 +145,9 @@ Status Store::open_for(const std::string& cluster) {
     const auto all = TRY(numbers());
     // A damaged manifest is no reason to go without new backups.
     const auto newest = all.empty() ? Manifest{cluster} : manifest(all.back());
+    if (!newest && is_newer_format(newest.error())) {
+        return fail(newest.error());
+    }
     if (newest && newest->cluster != cluster) {
         return fail(ErrorKind::conflict,
                     fmt::format("{} has backups of the cluster {}: take another folder", folder_,
@@ -165,14 +195,45 @@ std::vector<Image> Store::images(const Manifest& manifest) {
     return all;
 }
 
-Status Store::verify(const Manifest& manifest) {
+Result<std::string> Store::read_block(const std::string& digest) {
+    std::string bytes = TRY(get(block_path(digest)));
+    if (digest_of(bytes) != digest) {
+        return fail(ErrorKind::protocol, block_path(digest) + " is damaged");
+    }
+    return bytes;
+}
+
+Result<std::set<std::string>> Store::find_damaged(const Manifest& manifest) {
+    std::set<std::string> damaged;
     for (const std::string& digest : digests_in(manifest)) {
-        const std::string bytes = TRY(get(block_path(digest)));
-        if (digest_of(bytes) != digest) {
-            return fail(ErrorKind::protocol, block_path(digest) + " is damaged");
+        const auto bytes = read_block(digest);
+        if (bytes) {
+            continue;
+        }
+        if (bytes.error().kind == ErrorKind::permission || !session_.keep_alive()) {
+            return fail(bytes.error());
+        }
+        damaged.insert(digest);
+        if (bytes.error().kind == ErrorKind::protocol) {
+            // This fails on a read-only medium, where no backup can reuse the block either.
+            static_cast<void>(session_.execute(
+                {"mv", "--", block_path(digest), block_path(digest) + ".damaged"}));
         }
     }
-    return {};
+    return damaged;
+}
+
+Status Store::verify(const Manifest& manifest) {
+    const auto damaged = TRY(find_damaged(manifest));
+    if (damaged.empty()) {
+        return {};
+    }
+    return fail(
+        ErrorKind::protocol,
+        fmt::format("{} is damaged or missing{}; this affects {}", block_path(*damaged.begin()),
+                    damaged.size() > 1 ? fmt::format(", along with {} more", damaged.size() - 1)
+                                       : "",
+                    describe_blocks(manifest, damaged)));
 }
 
 /// With what a writer who was killed has left of one.
@@ -227,6 +288,12 @@ Status Store::prune(std::size_t keep) {
     for (std::size_t i = going; i < all.size(); ++i) {
         const Manifest kept = TRY(manifest(all[i]));
         needed.merge(digests_in(kept));
+    }
+    for (std::size_t i = 0; i < going; ++i) {
+        if (const auto old = manifest(all[i]);
+            !old && (is_newer_format(old.error()) || old.error().kind != ErrorKind::protocol)) {
+            return fail(old.error());
+        }
     }
     for (std::size_t i = 0; i < going; ++i) {
         TRY(change({"remove", manifest_path(all[i])}));

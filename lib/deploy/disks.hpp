@@ -1,6 +1,7 @@
 // Which backing devices a copy has.
 #pragma once
 
+#include <twinsite/deploy/preflight.hpp>
 #include <twinsite/site/topology.hpp>
 
 #include <algorithm>
@@ -38,6 +39,25 @@ inline std::string volume_in_pool(const site::Topology& topology, std::string_vi
     const std::string folder = "/dev/" + known->pool.substr(0, known->pool.find('/')) + "/";
     return device.starts_with(folder) ? std::string(device.substr(folder.size())) : std::string();
 }
+
+inline bool can_create(const site::Topology& topology, const site::Volume& volume,
+                       const site::Replica& at) {
+    return volume.size_mib > 0 && !volume_in_pool(topology, at.node, at.disk).empty();
+}
+
+inline const DiskReport* find_disk(const NodeReport& report, const std::string& device) {
+    const auto found = std::find_if(report.disks.begin(), report.disks.end(),
+                                    [&](const DiskReport& each) { return each.device == device; });
+    return found == report.disks.end() ? nullptr : &*found;
+}
+
+inline const DiskReport* find_disk(const Reports& reports, const site::Replica& at) {
+    const auto report = reports.find(at.node);
+    return report == reports.end() ? nullptr : find_disk(report->second, at.disk);
+}
+
+/// What NODE has of LUN, according to both drbdadm and the disks. Never not_configured.
+Copy copy_on(const Reports& reports, const site::Lun& lun, const std::string& node);
 
 /// DRBD keeps a bit for every 4 KiB and every other copy, and its activity log.
 inline std::int64_t with_metadata(const site::Volume& volume) {

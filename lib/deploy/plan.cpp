@@ -1,5 +1,6 @@
 #include "lib/deploy/disks.hpp"
 
+#include <twinsite/deploy/lvm.hpp>
 #include <twinsite/deploy/plan.hpp>
 #include <twinsite/site/render.hpp>
 
@@ -51,39 +52,6 @@ std::vector<FencingQuestion> fencing_questions(const Topology& topology) {
         questions.push_back(std::move(question));
     }
     return questions;
-}
-
-const DiskReport* find_disk(const NodeReport& report, const std::string& device) {
-    const auto found = std::find_if(report.disks.begin(), report.disks.end(),
-                                    [&](const DiskReport& each) { return each.device == device; });
-    return found == report.disks.end() ? nullptr : &*found;
-}
-
-Copy copy_on(const Reports& reports, const Lun& lun, const std::string& node) {
-    const auto report = reports.find(node);
-    if (report == reports.end()) {
-        return Copy::unknown;
-    }
-    const auto& mirrors = report->second.mirrors;
-    const auto found = std::find_if(mirrors.begin(), mirrors.end(), [&](const MirrorReport& each) {
-        return each.name == lun.name;
-    });
-    if (found == mirrors.end()) {
-        return Copy::unknown;
-    }
-    if (found->copy != Copy::not_configured && found->copy != Copy::none) {
-        return found->copy;
-    }
-    // The disks have a word in it: before its file is there drbdadm knows nothing, and one that was
-    // killed says as little as one that found nothing.
-    for (const std::string& device : disks_on(lun, node)) {
-        const DiskReport* disk = find_disk(report->second, device);
-        if (disk == nullptr ||
-            std::find(disk->holds.begin(), disk->holds.end(), "drbd") != disk->holds.end()) {
-            return Copy::unknown;
-        }
-    }
-    return Copy::none;
 }
 
 bool is_blank(const NodeReport& report, const Lun& lun, const std::string& node) {
@@ -158,7 +126,8 @@ Step make_volume(const Topology& topology, const std::string& node, const std::s
                  const site::Volume& volume) {
     const std::string& pool = topology.node(node)->pool;
     const std::string size = fmt::format("{}m", with_metadata(volume));
-    std::vector<std::string> argv{"lvcreate", "--yes", "--wipesignatures", "y", "--name", name};
+    std::vector<std::string> argv{"lvcreate", "--yes",        "--wipesignatures", "y",
+                                  "--addtag", new_volume_tag, "--name",           name};
     if (pool.find('/') == std::string::npos) {
         argv.insert(argv.end(), {"--size", size, pool});
     } else {
@@ -192,6 +161,33 @@ std::vector<std::string> for_cluster_services(const char* verb, const Topology& 
 
 } // namespace
 
+Copy copy_on(const Reports& reports, const Lun& lun, const std::string& node) {
+    const auto report = reports.find(node);
+    if (report == reports.end()) {
+        return Copy::unknown;
+    }
+    const auto& mirrors = report->second.mirrors;
+    const auto found = std::find_if(mirrors.begin(), mirrors.end(), [&](const MirrorReport& each) {
+        return each.name == lun.name;
+    });
+    if (found == mirrors.end()) {
+        return Copy::unknown;
+    }
+    if (found->copy != Copy::not_configured && found->copy != Copy::none) {
+        return found->copy;
+    }
+    // The disks have a word in it: before its file is there drbdadm knows nothing, and one that was
+    // killed says as little as one that found nothing.
+    for (const std::string& device : disks_on(lun, node)) {
+        const DiskReport* disk = find_disk(report->second, device);
+        if (disk == nullptr ||
+            std::find(disk->holds.begin(), disk->holds.end(), "drbd") != disk->holds.end()) {
+            return Copy::unknown;
+        }
+    }
+    return Copy::none;
+}
+
 std::vector<Step> fencing_steps(const Topology& topology, const Reports& reports) {
     std::vector<Step> steps;
     const auto questions = fencing_questions(topology);
@@ -221,8 +217,8 @@ std::vector<Step> pool_steps(const Topology& topology, const Reports& reports) {
             for (std::size_t i = 0; i < devices.size(); ++i) {
                 const DiskReport* disk = find_disk(report, devices[i]);
                 const std::string name = volume_in_pool(topology, node, devices[i]);
-                if (disk != nullptr && disk->missing && !name.empty() &&
-                    lun.volumes[i].size_mib > 0) {
+                if (disk != nullptr && disk->missing &&
+                    can_create(topology, lun.volumes[i], {node, devices[i]})) {
                     steps.push_back(make_volume(topology, node, name, lun.volumes[i]));
                 }
             }

@@ -1,6 +1,7 @@
 #include "lib/deploy/disks.hpp"
 
 #include <twinsite/base/text.hpp>
+#include <twinsite/deploy/disk_preparation.hpp>
 #include <twinsite/deploy/volumes.hpp>
 #include <twinsite/site/domain.hpp>
 
@@ -17,7 +18,6 @@ using site::Volume;
 using site::volume_name;
 
 constexpr Milliseconds drbd_timeout{60000};
-constexpr Milliseconds to_fill{24LL * 3600 * 1000};
 
 bool is_nine(const Lun& lun) {
     return lun.mirror.drbd == "9";
@@ -63,33 +63,44 @@ Step set_generation(const Lun& lun, const Volume& volume, const site::Replica& a
                     of_some_peer(lun, {"set-gi", "--force", identifiers}));
 }
 
-const DiskReport* find_disk(const Reports& reports, const site::Replica& at) {
-    const auto report = reports.find(at.node);
-    if (report == reports.end()) {
-        return nullptr;
-    }
-    const auto& disks = report->second.disks;
-    const auto found = std::find_if(disks.begin(), disks.end(),
-                                    [&](const DiskReport& each) { return each.device == at.disk; });
-    return found == disks.end() ? nullptr : &*found;
+/// Unless its metadata state a size, DRBD 8.4 marks the whole disk as out of sync when it attaches.
+/// drbdmeta has no other command that sets the size.
+Step record_size(const Lun& lun, const Volume& volume, const site::Replica& at,
+                 std::int64_t disk_bytes) {
+    const std::string file = "/run/twinsite-metadata"; // it cannot read a pipe
+    Step restore = drbdmeta(lun, volume, at, "record the size of " + volume_name(lun, volume),
+                            {"restore-md", "--force", file});
+    const std::string dump =
+        fmt::format("version \"v08\";\n"
+                    "uuid {{ 0x0000000000000004; {0}; {0}; {0}; flags 0x00000080; }}\n"
+                    "la-size-sect {1};\nbm-byte-per-bit 4096;\ndevice-uuid {0};\n"
+                    "la-peer-max-bio-size 0;\nal-stripes 1;\nal-stripe-size-4k 8;\nbm {{ }}\n",
+                    "0x0000000000000000", drbd_data_bytes(disk_bytes) / 512);
+    restore.files = {{.path = file, .content = dump, .mode = 0600}};
+    return restore;
 }
 
-/// Only for disks that hold nothing, or nothing that anybody has named.
-Status check_disk(const NewDisk& disk) {
-    if (disk.blank || (disk.made_in_pool && !disk.generation)) {
+Status check_blank(const NewDisk& disk) {
+    if (disk.blank) {
         return {};
     }
+    if (!disk.generation) {
+        return fail(disk_holds_data(disk.at));
+    }
     return fail(ErrorKind::conflict,
-                disk.generation
-                    ? fmt::format("{} on {} has data of an earlier mirror, and the other disk has "
-                                  "not the same: delete what nobody needs",
-                                  disk.at.disk, disk.at.node)
-                    : fmt::format("{} on {} was used before: when nobody needs what is on it, run "
-                                  "\"blkdiscard --zeroout {}\" there",
-                                  disk.at.disk, disk.at.node, disk.at.disk));
+                fmt::format("{} on {} has data of an earlier mirror that does not match the other "
+                            "disk; delete it if it is no longer needed",
+                            disk.at.disk, disk.at.node));
 }
 
 } // namespace
+
+Error disk_holds_data(const site::Replica& at) {
+    return {
+        ErrorKind::conflict,
+        fmt::format("{} on {} was used before and contains data; to erase it, add --use-disk {}",
+                    at.disk, at.node, name_of_disk(at.node, at.disk))};
+}
 
 VolumeChanges volume_changes(std::string_view rehearsed) {
     VolumeChanges changes;
@@ -162,15 +173,14 @@ Result<std::vector<Step>> metadata_steps(const Lun& lun, const Volume& volume,
     std::vector<Step> steps;
     for (const NewDisk& disk : disks) {
         if (!same) {
-            TRY(check_disk(disk));
-        }
-        if (!same && !disk.blank) {
-            // Or both would have to be compared: a resync, in which the LUN has one copy only.
-            steps.push_back(step(disk.at.node, "fill " + disk.at.disk + " with zeros",
-                                 {"blkdiscard", "--zeroout", disk.at.disk}, to_fill));
+            TRY(check_blank(disk));
         }
         if (!disk.generation) {
             steps.push_back(make_metadata(lun, volume, disk.at));
+        }
+        const std::int64_t smallest = std::ranges::min(disks, {}, &NewDisk::bytes).bytes;
+        if (!same && !is_nine(lun) && smallest > 0) {
+            steps.push_back(record_size(lun, volume, disk.at, smallest));
         }
     }
     for (const NewDisk& disk : disks) {

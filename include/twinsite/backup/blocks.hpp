@@ -16,6 +16,8 @@ inline constexpr std::int64_t block_size = std::int64_t{4} << 20;
 
 /// SHA-256, in hexadecimal.
 std::string digest_of(std::string_view bytes);
+/// Of a whole block of zeros.
+const std::string& zero_block_digest();
 
 /// What a disk held at one moment: a snapshot, or a backup. Blocks are counted from 0.
 struct Image {

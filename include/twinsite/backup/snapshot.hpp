@@ -3,6 +3,7 @@
 #pragma once
 
 #include <twinsite/base/result.hpp>
+#include <twinsite/deploy/lvm.hpp>
 #include <twinsite/site/topology.hpp>
 
 #include <cstdint>
@@ -13,7 +14,7 @@ namespace twinsite::backup {
 
 /// Of one volume. Those with the same subject, name and time were taken together.
 struct Snapshot {
-    enum class State { unfinished, good, overflowed };
+    enum class State { unfinished, good, overflowed, unsupported };
 
     std::string subject; ///< "vm:web", "lun:red"
     std::string name;
@@ -23,6 +24,7 @@ struct Snapshot {
     std::string node{};
     std::string path{};
     State state = State::unfinished;
+    std::string problem{}; ///< why it is unsupported: its tags have a newer format
 
     bool operator==(const Snapshot&) const = default;
 };
@@ -33,6 +35,10 @@ inline constexpr const char* temporary = "_temporary";
 /// Error invalid_config.
 Status check_snapshot_name(const std::string& name);
 
+/// Whether this release may use and remove it.
+bool is_own_snapshot(const deploy::LogicalVolume& volume);
+/// Error conflict: one of them is unsupported, and must be left as it is.
+Status check_supported(const std::vector<Snapshot>& parts);
 /// Error conflict: those of one name cannot be rolled back to.
 Status check_rollback(const std::vector<Snapshot>& parts);
 
@@ -41,6 +47,7 @@ using Words = std::vector<std::string>;
 /// What this prints is the LISTING of the next two.
 Words list_command();
 std::vector<Snapshot> snapshots_in(const std::string& node, std::string_view listing);
+std::vector<Snapshot> snapshots_in(const std::string& node, const deploy::Lvm& lvm);
 /// Sets the path of SNAPSHOT, which is to be one of DISK.
 /// Errors: conflict when that is no logical volume, or there is no room.
 Result<Words> create_command(Snapshot& snapshot, const std::string& disk, std::string_view listing);

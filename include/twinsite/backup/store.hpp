@@ -29,6 +29,9 @@ std::string to_text(const Manifest& manifest);
 /// Error protocol, also for one that is cut off or changed.
 Result<Manifest> parse_manifest(std::string_view text);
 
+/// The files and byte ranges that DIGESTS stand for.
+std::string describe_blocks(const Manifest& manifest, const std::set<std::string>& digests);
+
 /// What is to be backed up.
 struct Contents {
     std::string cluster;
@@ -54,8 +57,12 @@ public:
     Result<std::vector<std::int64_t>> numbers();
     Result<Manifest> manifest(std::int64_t number);
     std::vector<Image> images(const Manifest& manifest);
-    /// Reads every block of a backup. The error names the first that is missing or damaged.
+    /// Reads every block of a backup. The error names those that are missing or damaged.
     Status verify(const Manifest& manifest);
+    /// The digests of those. They are set aside, so that the next backup stores them again.
+    Result<std::set<std::string>> find_damaged(const Manifest& manifest);
+    /// Error protocol: its contents do not match DIGEST.
+    Result<std::string> read_block(const std::string& digest);
 
     struct Added {
         std::int64_t number = 0;
@@ -66,6 +73,7 @@ public:
     /// is no new backup, and the next one takes over the blocks that have arrived.
     Result<Added> add(const Contents& contents, bool full);
     /// Removes all but the newest KEEP backups (0: none of them), and blocks that none needs.
+    /// Removes nothing if any manifest has a newer format.
     Status prune(std::size_t keep);
 
 private:

@@ -27,6 +27,7 @@ std::vector<Step> fencing_steps(const site::Topology& topology, const Reports& r
 
 /// Metadata where there are none, and a first generation where no copy has data: no full resync
 /// where both disks are blank. Copies with data are never touched. NAMED: as for preflight().
+/// In REPORTS, "blank" must be proven (disk_preparation.hpp); samples are not enough.
 std::vector<Step> mirror_steps(const site::Topology& topology, const Reports& reports,
                                const std::set<std::string>& named);
 

@@ -28,11 +28,15 @@ VolumeChanges volume_changes(std::string_view rehearsed);
 /// One of the two disks of a volume that is to join.
 struct NewDisk {
     site::Replica at;
-    bool blank = true;
+    bool blank = true; ///< proven to be all zeros (disk_preparation.hpp)
     bool made_in_pool = false;
     /// Of DRBD's metadata; "" of such that were never used, nothing without metadata.
     std::optional<std::string> generation{};
+    std::int64_t bytes = 0; ///< 0 while it does not exist
 };
+
+/// The refusal of a disk that is neither empty nor named with --use-disk.
+Error disk_holds_data(const site::Replica& at);
 
 /// The disks of VOLUME as the nodes see them, without generations: those have to be asked for where
 /// DiskReport::holds names DRBD.

@@ -2,6 +2,7 @@
 #include "tests/support/scratch_directory.hpp"
 #include "tests/support/twinsite_run.hpp"
 
+#include <twinsite/backup/mirror_writer.hpp>
 #include <twinsite/backup/store.hpp>
 #include <twinsite/base/file.hpp>
 
@@ -75,8 +76,8 @@ TEST_F(BackupStore, a_damaged_block_is_found_and_a_full_backup_mends_it) {
     ASSERT_TRUE(store.add(contents(), false));
     for (const fs::path& block : blocks()) {
         ASSERT_TRUE(replace_file(block, std::string(fs::file_size(block), 'x')));
-        EXPECT_FALSE(store.verify(*store.manifest(1)));
         EXPECT_THAT(restored(1), ::testing::HasSubstr("damaged"));
+        EXPECT_FALSE(store.verify(*store.manifest(1)));
         ASSERT_TRUE(store.add(contents(), true));
         EXPECT_TRUE(store.verify(*store.manifest(1)));
     }
@@ -104,6 +105,84 @@ TEST_F(BackupStore, a_disk_that_ends_early_is_no_backup_and_files_of_others_stay
     const fs::path theirs = blocks().at(0).string() + ".par2";
     ASSERT_TRUE(replace_file(theirs, "") && store.prune(1));
     EXPECT_THAT(blocks(), ::testing::ElementsAre(theirs));
+}
+
+TEST_F(BackupStore, a_block_found_damaged_is_not_reused) {
+    disk[block_size] = 'x';
+    ASSERT_TRUE(store.add(contents(), false));
+    const std::string digest = store.manifest(1)->disks.at(0).digests.at(1);
+    fs::resize_file(folder / "blocks" / digest.substr(0, 2) / digest, 0);
+    EXPECT_THAT(store.verify(*store.manifest(1)).error().message,
+                ::testing::EndsWith("affects vda bytes 4194304-8388607"));
+    EXPECT_EQ(store.add(contents(), false)->new_bytes, block_size);
+    EXPECT_EQ(restored(1), digest_of(disk));
+}
+
+TEST_F(BackupStore, a_newer_manifest_is_refused_by_name_and_never_pruned) {
+    ASSERT_TRUE(store.add(contents(), false));
+    disk.assign(disk.size(), 'x');
+    ASSERT_TRUE(store.add(contents(), false));
+    ASSERT_TRUE(replace_file(folder / "000001.manifest", "twinsite-backup 2\nanything"));
+    const Status pruned = store.prune(1);
+    ASSERT_FALSE(pruned);
+    EXPECT_THAT(pruned.error().message,
+                ::testing::ContainsRegex("000001.manifest.*format version 2"));
+    EXPECT_EQ(store.numbers()->size(), 2U);
+    EXPECT_EQ(blocks().size(), 4U);
+}
+
+TEST_F(BackupStore, only_differing_pieces_are_written_even_in_an_unaligned_slice) {
+    const auto file = scratch.write("target", std::string(512, '#') + disk);
+    disk[5000] = disk[20000] = disk[block_size + 70000] = 'x';
+    const Image image = contents().images.front();
+    const MirrorTarget target{{{{&session, file, 512}, 65536}}};
+    EXPECT_EQ(estimate_writes(image, target)->front().written_bytes, 2 * 65536);
+    EXPECT_EQ(write_mirror(image, target).value(), 3 * 4096);
+    EXPECT_TRUE(read_file(file, 2 * disk.size()).value() == std::string(512, '#') + disk);
+}
+
+TEST_F(BackupStore, a_difference_on_the_other_replica_counts) {
+    const Image image = contents().images.front();
+    const auto promoted = scratch.write("promoted", disk);
+    disk[9] = 'x';
+    const MirrorTarget target{{{{&session, promoted}}, {{&session, scratch.write("peer", disk)}}}};
+    const auto estimates = estimate_writes(image, target).value();
+    EXPECT_EQ(estimates[0].written_bytes, 4096);
+    EXPECT_EQ(estimates[0].differing_bytes, 0);
+    EXPECT_EQ(estimates[1].differing_bytes, 4096);
+    EXPECT_FALSE(write_mirror(image, target)) << "nothing replicates between two files";
+}
+
+TEST_F(BackupStore, restores_to_files_without_a_cluster) {
+    disk[1] = disk.back() = 'x';
+    Contents saved = contents();
+    saved.files["web.xml"] = "<domain/>";
+    ASSERT_TRUE(store.add(saved, false));
+    const fs::path copy = scratch.path() / "vm-copy"; // the original is locked
+    fs::copy(folder, copy, fs::copy_options::recursive);
+    const auto restore = [&](Session::Words more) {
+        more.insert(more.begin(),
+                    {testing::twinsite_program(), "--topology", scratch.path() / "none" / "none",
+                     "restore", "vm:copy", "--from", scratch.path()});
+        const Status done = session.execute(more);
+        return done ? "" : done.error().message;
+    };
+    const fs::path raw = scratch.path() / "vda.raw";
+    EXPECT_EQ(restore({"--config-to", scratch.path()}), "");
+    EXPECT_EQ(read_file(scratch.path() / "web.xml").value(), "<domain/>");
+    EXPECT_EQ(restore({"--to", raw, "--yes"}), "");
+    EXPECT_TRUE(read_file(raw, 2 * disk.size()).value() == disk);
+    EXPECT_THAT(restore({"--to", raw, "--yes"}), ::testing::HasSubstr("already exists"));
+
+    const std::string digest = store.manifest(1)->disks.at(0).digests.at(0);
+    fs::remove(copy / "blocks" / digest.substr(0, 2) / digest);
+    fs::remove(raw);
+    EXPECT_THAT(restore({"--to", raw, "--yes"}), ::testing::HasSubstr(digest));
+    EXPECT_FALSE(fs::exists(raw));
+    EXPECT_THAT(restore({"--to", raw, "--yes", "--skip-damaged"}),
+                ::testing::HasSubstr("zeros in place of vda bytes 0-4194303"));
+    disk[1] = 0;
+    EXPECT_TRUE(read_file(raw, 2 * disk.size()).value() == disk);
 }
 
 } // namespace

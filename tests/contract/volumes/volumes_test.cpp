@@ -66,6 +66,36 @@ TEST_F(VolumeCommands, a_disk_joins_a_lun_that_serves_and_leaves_it) {
                                 "the same everywhere\n0\n"));
 }
 
+TEST_F(VolumeCommands, a_disk_with_data_between_the_samples_is_erased_only_when_named) {
+    const std::string said = run(R"(
+        for each in /dev /nodes/rz2-a; do cp -a /dev/disk-of-all $each/vg0/red_data; done
+        echo payroll | dd of=/dev/disk-of-all bs=4k seek=25 conv=fsync status=none
+        twinsite $add 2>&1; echo "found $(grep -c payroll /var/disk) $(grep -c red_data /etc/twinsite/topology.json)" twinsite
+                                         $add-- use -
+                                     disk = rz{1, 2} - a
+                                 : / dev / vg0 / red_data > / out;
+                                 echo "left $(grep -c payroll /var/disk)"; show) ");
+        EXPECT_THAT(
+            said, HasSubstr("--use-disk rz1-a:/dev/vg0/red_data\nfound 1 0\nleft 0\n" + with_data));
+}
+
+TEST_F(VolumeCommands, a_volume_that_another_node_uses_is_not_removed) {
+    const std::string said = run(R"(
+        twinsite $add >/out
+        remove='twinsite volume remove red/data --confirm red/data --delete-data --yes'
+        echo "<domain id='1'><devices><disk type='network' device='disk'><target dev='vda'/>
+            <source protocol='iscsi' name='iqn.2026-11.com.example:red/2'><host name='10.77.2.101'/>
+            </source></disk></devices></domain>" >/guest-on-rz2-b
+        $remove; rm /guest-on-rz2-b
+        touch /unreachable; $remove; rm /unreachable
+        sed -i s,red/rosa,red/data, /nodes/rz1-b/twinsite/topology.json; $remove
+        show; ! grep lvremove /log)");
+    EXPECT_THAT(said, HasSubstr("in use by domain stray, which is running on rz2-b"));
+    EXPECT_THAT(said, HasSubstr("cannot verify that the disk is unused"));
+    EXPECT_THAT(said, HasSubstr("belongs to rosa according to the topology on rz1-b"));
+    EXPECT_THAT(said, HasSubstr(with_data));
+}
+
 TEST_F(VolumeCommands, sync_writes_nothing_to_a_node_of_another_cluster) {
     const std::string said =
         run("echo payroll > /cluster-of-rz2-b; echo theirs > /nodes/rz2-b/twinsite/topology.json\n"

@@ -173,9 +173,9 @@ TEST_F(Backups, a_guest_is_frozen_for_the_snapshot_and_always_thawed) {
         EXPECT_TRUE(eventually(thawed));
     }
     // It answers the first question, and then not for longer than a freeze may take.
-    EXPECT_THAT(
-        run("at-step 'freeze the' 'pkill -STOP qemu; (sleep 35; pkill -CONT qemu) &' " + backup),
-        HasSubstr("rot does not freeze"));
+    EXPECT_THAT(run("at-step 'freeze the' 'pkill -STOP qemu; (sleep 35; pkill -CONT qemu) &' " +
+                    backup + " --freeze-timeout 30"),
+                HasSubstr("rot does not freeze"));
     EXPECT_TRUE(thawed());
     run("virsh domfsfreeze rot && " + backup);
     EXPECT_FALSE(thawed()) << "another tool has frozen it";

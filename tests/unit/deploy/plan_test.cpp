@@ -120,10 +120,12 @@ TEST_F(Plan, disks_that_are_missing_are_made_in_the_pool) {
     EXPECT_THAT(commands(pool_steps(topology, reports)), IsEmpty());
     disk_of(reports, "rz1-a", "/dev/vg0/red").missing = true;
     EXPECT_THAT(commands(pool_steps(topology, reports)),
-                ElementsAre("rz1-a$ lvcreate --yes --wipesignatures y --name red --size 68m vg0"));
+                ElementsAre("rz1-a$ lvcreate --yes --wipesignatures y --addtag twinsite.new --name "
+                            "red --size 68m vg0"));
     topology.nodes.front().pool = "vg0/thin";
     EXPECT_THAT(commands(pool_steps(topology, reports)),
-                ElementsAre("rz1-a$ lvcreate --yes --wipesignatures y --name red --virtualsize 68m "
+                ElementsAre("rz1-a$ lvcreate --yes --wipesignatures y --addtag twinsite.new --name "
+                            "red --virtualsize 68m "
                             "--thinpool vg0/thin"));
     topology.nodes.front().pool = "vg1";
     EXPECT_THAT(commands(pool_steps(topology, reports)), IsEmpty());

@@ -86,10 +86,20 @@ TEST_F(Volumes, an_interrupted_run_is_finished_with_its_own_generation) {
                                         HasSubstr("set-gi --force 1234567812345678:")));
 }
 
-/// A resync would leave the whole LUN with one copy while it lasts.
-TEST_F(Volumes, a_used_place_in_a_pool_is_cleared_and_another_disk_is_not) {
+TEST_F(Volumes, the_size_of_the_smaller_disk_is_recorded_on_both) {
+    disks.front().bytes = std::int64_t{48} << 20;
+    disks.back().bytes = std::int64_t{44} << 20;
+    const auto steps = metadata_steps(lun, volume, disks, fresh).value();
+    for (const std::size_t i : {1U, 3U}) {
+        // The capacity that DRBD 8.4.11 reports for a disk of 44 MiB.
+        EXPECT_THAT(steps.at(i).files.at(0).content, HasSubstr("la-size-sect 90032;"));
+    }
+}
+
+TEST_F(Volumes, a_disk_with_data_is_refused_even_in_a_pool) {
     disks.front().blank = false;
-    EXPECT_EQ(metadata().front(), "rz1-a$ blkdiscard --zeroout /dev/vg0/red_data");
+    EXPECT_THAT(metadata(), ElementsAre(HasSubstr("--use-disk rz1-a:/dev/vg0/red_data")));
+    disks.front().blank = true;
     disks.back().blank = false;
     EXPECT_THAT(metadata(), ElementsAre(HasSubstr("/dev/sdx on rz2-a was used before")));
 }

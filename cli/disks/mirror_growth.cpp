@@ -1,0 +1,89 @@
+#include "cli/disks/mirror_growth.hpp"
+
+#include <twinsite/base/text.hpp>
+#include <twinsite/deploy/disk_preparation.hpp>
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+namespace twinsite::cli {
+
+namespace {
+
+constexpr std::chrono::minutes longest_growth_silence{15};
+constexpr std::chrono::seconds resize_timeout{30};
+
+Status check_resizable(Session& promoted, const site::Lun& lun) {
+    const std::string states = TRY(promoted.run({"drbdadm", "dstate", lun.name}));
+    const auto volumes = split(states);
+    if (!volumes.empty() && std::ranges::all_of(volumes, [&](const std::string& volume) {
+            return std::ranges::count(split(volume, "/"), "UpToDate") >= std::ssize(lun.replicas());
+        })) {
+        return {};
+    }
+    return fail(ErrorKind::conflict,
+                fmt::format("{} can only grow while all replicas are connected and up to date; "
+                            "their state is {}",
+                            lun.name, printable(join(volumes, " "))));
+}
+
+/// DRBD adopts the size only after its peers have answered.
+Result<std::int64_t> await_mirror_size(Session& promoted, const site::Volume& volume) {
+    SystemClock clock;
+    Result<std::int64_t> bytes = 0;
+    if (!poll_until(clock, Deadline::after(clock, resize_timeout), Milliseconds(200), [&] {
+            bytes = size_of(promoted, volume);
+            return !bytes || *bytes >= volume.size_mib << 20;
+        })) {
+        return fail(ErrorKind::timeout, volume.device + " has not reached its new size");
+    }
+    return bytes;
+}
+
+} // namespace
+
+Result<std::int64_t> grow_mirror(Machines& machines, const site::Topology& topology,
+                                 const NamedDisk& disk) {
+    const site::Volume& volume = *disk.volume;
+    auto steps = TRY(deploy::growth_steps(topology, machines.reports(), *disk.lun, volume));
+    NodeSessions nodes;
+    const auto live = TRY(look_at_cluster());
+    const std::string name = TRY(promoted_on(live.state, *disk.lun));
+    Session* promoted = TRY(nodes.open(name));
+    const std::int64_t old_bytes = TRY(size_of(*promoted, volume));
+    if (steps.size() == 1 && old_bytes >= volume.size_mib << 20) {
+        return old_bytes; // an interrupted run has done this part
+    }
+    TRY(check_resizable(*promoted, *disk.lun));
+    std::map<std::string, deploy::Lvm> lvm;
+    for (const site::Replica& replica : volume.replicas) {
+        Session* node = TRY(nodes.open(replica.node));
+        lvm[replica.node] = TRY(lvm_on(*node));
+    }
+    const std::int64_t stale_bytes = TRY(deploy::check_growth(volume, lvm, old_bytes));
+    Session::Words resize = steps.back().program.argv;
+    steps.pop_back();
+    // Even after a failure: this moves DRBD's metadata to the end of a disk that was extended.
+    TRY(promoted->defer(resize, longest_growth_silence));
+    TRY(machines.take(steps));
+    TRY(promoted->commit());
+    if (stale_bytes > 0) {
+        resize.insert(resize.begin() + 2, "--assume-clean");
+        TRY(promoted->defer({"blkdiscard", "--force", "--zeroout", "--offset",
+                             std::to_string(old_bytes), "--length", std::to_string(stale_bytes),
+                             volume.device},
+                            longest_growth_silence));
+    }
+    machines.progress().doing(name, "resize the mirror");
+    TRY(promoted->execute(resize));
+    const std::int64_t bytes = TRY(await_mirror_size(*promoted, volume));
+    TRY(promoted->undo());
+    if (stale_bytes == 0) {
+        machines.progress().end(fmt::format(
+            "{} cannot fail over until DRBD has synchronized the new space.", disk.lun->name));
+    }
+    return bytes;
+}
+
+} // namespace twinsite::cli

@@ -1,0 +1,162 @@
+// Which disks may be erased, when replicas count as equal, and how much space is enough.
+#include "tests/support/topologies.hpp"
+
+#include <twinsite/backup/snapshot.hpp>
+#include <twinsite/deploy/disk_preparation.hpp>
+
+#include <fmt/format.h>
+#include <gtest/gtest.h>
+
+namespace twinsite::deploy {
+namespace {
+
+constexpr std::int64_t one_mib = 1 << 20;
+
+/// In a volume group with 100 MiB free.
+std::string lvs_line(const std::string& name, std::int64_t mib, const std::string& more = "") {
+    return fmt::format("  LVM2_LV_PATH=/dev/vg0/{0}|LVM2_LV_FULL_NAME=vg0/{0}|LVM2_LV_NAME={0}|"
+                       "LVM2_VG_NAME=vg0|LVM2_LV_SIZE={1}|LVM2_VG_FREE=104857600|"
+                       "LVM2_VG_EXTENT_SIZE=4194304|{2}\n",
+                       name, mib * one_mib, more);
+}
+
+std::string pool_line(const std::string& percent, const std::string& attributes = "twi-aotz--") {
+    return lvs_line("thin", 100, "LVM2_DATA_PERCENT=" + percent + "|LVM2_LV_ATTR=" + attributes);
+}
+
+std::string thin_line(const std::string& name, const std::string& more = "LVM2_DATA_PERCENT=0.00") {
+    return lvs_line(name, 68,
+                    "LVM2_SEGTYPE=thin|LVM2_POOL_LV=thin|LVM2_LV_ATTR=Vwi-aotz--|" + more);
+}
+
+TEST(LvmSpace, a_thin_pool_keeps_a_reserve_and_unknown_is_not_empty) {
+    const auto fits = [](const std::string& pool, std::int64_t mib) {
+        return Lvm(pool + thin_line("red")).check_writes("/dev/vg0/red", mib * one_mib).has_value();
+    };
+    EXPECT_TRUE(fits(pool_line("50.00"), 45));
+    EXPECT_FALSE(fits(pool_line("50,50"), 45));
+    EXPECT_FALSE(fits(pool_line("96.00"), 0));
+    EXPECT_FALSE(fits(pool_line(""), 1));
+    EXPECT_FALSE(fits(pool_line("nan"), 1));
+    EXPECT_FALSE(fits(pool_line("1.00|LVM2_METADATA_PERCENT=97.00"), 1));
+}
+
+TEST(LvmSpace, overwriting_is_free_unless_a_snapshot_shares_the_chunks) {
+    const std::string full = pool_line("70.00") + thin_line("red", "LVM2_DATA_PERCENT=100.00");
+    EXPECT_TRUE(Lvm(full).check_writes("vg0/red", 64 * one_mib));
+    EXPECT_FALSE(
+        Lvm(full + thin_line("s", "LVM2_ORIGIN=red")).check_writes("vg0/red", 64 * one_mib));
+}
+
+TEST(LvmSpace, a_thick_snapshot_needs_space_for_what_it_has_not_saved) {
+    const Lvm lvm(lvs_line("red", 68) +
+                  lvs_line("s", 16, "LVM2_ORIGIN=red|LVM2_DATA_PERCENT=75.00"));
+    EXPECT_TRUE(lvm.check_writes("vg0/red", 3 * one_mib));
+    EXPECT_FALSE(lvm.check_writes("vg0/red", 12 * one_mib));
+    EXPECT_TRUE(lvm.check_writes("vg0/red", 12 * one_mib, {{"/dev/vg0/s", 12 * one_mib}}));
+}
+
+TEST(LvmSpace, volumes_take_whole_extents) {
+    const Lvm lvm(lvs_line("root", 8));
+    EXPECT_TRUE(lvm.check_allocation("vg0", {48 * one_mib, 52 * one_mib}));
+    EXPECT_FALSE(lvm.check_allocation("vg0", {49 * one_mib, 49 * one_mib}));
+}
+
+TEST(SnapshotTags, a_newer_version_is_listed_but_not_used) {
+    const auto found = backup::snapshots_in(
+        "n", lvs_line("s", 8, "LVM2_LV_TAGS=twinsite.of=vm:web,twinsite.version=2"));
+    EXPECT_EQ(found.at(0).state, backup::Snapshot::State::unsupported);
+    EXPECT_TRUE(backup::check_rollback(found).error().message.starts_with(
+        "n: snapshot /dev/vg0/s has format version 2"));
+}
+
+class StorageRules : public ::testing::Test {
+protected:
+    StorageRules() {
+        topology.luns.resize(1);
+        for (site::Replica& at : volume().replicas) {
+            at.disk = "/dev/vg0/red";
+            survey.reports[at.node].disks = {{.device = at.disk, .size_mib = 68, .blank = true}};
+            survey.reports[at.node].mirrors = {{.name = "red", .copy = Copy::none}};
+        }
+        use_pool("vg0", lvs_line("red", 68));
+    }
+    void use_pool(const std::string& pool, const std::string& listing) {
+        for (site::Node& node : topology.nodes) {
+            node.pool = pool;
+            survey.lvm[node.name] = Lvm(listing);
+        }
+    }
+    site::Volume& volume() { return topology.luns.front().volumes.front(); }
+    DiskReport& disk() { return survey.reports["rz1-a"].disks.front(); }
+    Preparation action() { return plan_preparation(topology, survey).at(0).action; }
+
+    site::Topology topology = testing::example_topology();
+    DiskSurvey survey;
+};
+
+TEST_F(StorageRules, samples_prove_nothing) {
+    EXPECT_EQ(action(), Preparation::prefer_zeros);
+    disk().size_mib = 1 << 21;
+    EXPECT_EQ(action(), Preparation::check_start);
+    survey.joining = {volume().device};
+    EXPECT_EQ(action(), Preparation::demand_zeros);
+}
+
+TEST_F(StorageRules, only_named_or_tagged_disks_without_metadata_are_erased) {
+    survey.named = {"rz1-a:/dev/vg0/red"};
+    EXPECT_EQ(action(), Preparation::clear_start);
+    survey.joining = {volume().device};
+    EXPECT_EQ(action(), Preparation::zero);
+    use_pool("vg0", lvs_line("red", 68, "LVM2_LV_TAGS=twinsite.new"));
+    EXPECT_EQ(plan_preparation(topology, survey).at(1).action, Preparation::zero);
+    disk().holds = {"drbd"};
+    EXPECT_EQ(action(), Preparation::demand_zeros);
+}
+
+TEST_F(StorageRules, a_new_volume_is_zeroed_unless_its_pool_does_that) {
+    disk().missing = true;
+    EXPECT_EQ(action(), Preparation::zero);
+    use_pool("vg0/thin", pool_line("0.00"));
+    EXPECT_EQ(action(), Preparation::new_thin);
+    use_pool("vg0/thin", pool_line("0.00", "twi-aot---"));
+    EXPECT_EQ(action(), Preparation::zero);
+}
+
+TEST_F(StorageRules, a_replacement_needs_space_for_the_data_of_its_peer) {
+    disk().missing = true;
+    use_pool("vg0/thin", pool_line("50.00"));
+    survey.reports["rz2-a"].mirrors.front().copy = Copy::data;
+    for (const int percent : {50, 90}) {
+        survey.lvm["rz2-a"] = Lvm(thin_line("red", fmt::format("LVM2_DATA_PERCENT={}", percent)));
+        const auto disks = plan_preparation(topology, survey);
+        EXPECT_EQ(disks.size(), 1U);
+        EXPECT_EQ(check_preparation_space(disks, survey).has_value(), percent == 50);
+    }
+}
+
+TEST_F(StorageRules, growth_is_checked_on_every_replica) {
+    const auto grow_to = [&](std::int64_t mib) {
+        volume().size_mib = mib;
+        return check_growth(volume(), survey.lvm, drbd_data_bytes(68 * one_mib)).value_or(-1);
+    };
+    EXPECT_EQ(grow_to(164), 0);
+    EXPECT_EQ(grow_to(165), -1);
+    survey.lvm["rz2-a"] = Lvm(lvs_line("red", 68) + lvs_line("s", 16, "LVM2_ORIGIN=red"));
+    EXPECT_EQ(grow_to(80), -1);
+    use_pool("vg0/thin", pool_line("50.00") + thin_line("red"));
+    EXPECT_EQ(grow_to(1000), 40960) << "the old metadata are zeroed instead of a resync";
+}
+
+TEST_F(StorageRules, a_replica_that_has_lost_any_peer_may_be_stale) {
+    const auto current = [&](const char* states) {
+        return backup::copy_from(topology.luns.front(), "n", "Secondary", states).current;
+    };
+    EXPECT_TRUE(current("UpToDate/UpToDate/UpToDate\n"));
+    EXPECT_TRUE(current("UpToDate/UpToDate/Diskless\n"));
+    EXPECT_FALSE(current("UpToDate/UpToDate/DUnknown\n"));
+    EXPECT_FALSE(current("UpToDate/UpToDate/Outdated\n"));
+}
+
+} // namespace
+} // namespace twinsite::deploy
