@@ -69,7 +69,7 @@ Result<std::int64_t> grow_mirror(Machines& machines, const site::Topology& topol
     TRY(machines.take(steps));
     TRY(promoted->commit());
     if (stale_bytes > 0) {
-        resize.insert(resize.begin() + 2, "--assume-clean");
+        resize.insert(resize.begin() + 1, {"--", "--assume-clean"}); // for drbdsetup
         TRY(promoted->defer({"blkdiscard", "--force", "--zeroout", "--offset",
                              std::to_string(old_bytes), "--length", std::to_string(stale_bytes),
                              volume.device},
