@@ -82,7 +82,7 @@ Exit run_lun_grow(const Options& options, const GrowOptions& how) {
     }
     if (how.size_mib < old->volume->size_mib) {
         return report(options,
-                      {ErrorKind::conflict, fmt::format("{} has {} MiB, and cannot become smaller",
+                      {ErrorKind::conflict, fmt::format("{} has {} MiB, and cannot be shrunk",
                                                         how.name, old->volume->size_mib)},
                       Exit::findings);
     }

@@ -22,7 +22,7 @@ std::vector<Step> leftovers(const site::Lun& lun) {
     for (const std::string& member : lun.members()) {
         steps.push_back(
             {.node = member,
-             .what = fmt::format("forget the mirror {}", lun.name),
+             .what = fmt::format("remove the DRBD configuration of {}", lun.name),
              .program = {.argv = {"rm", "-f", "--", fmt::format("/etc/drbd.d/{}.res", lun.name)},
                          .input = {}}});
     }

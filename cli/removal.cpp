@@ -49,8 +49,8 @@ Status changes_nothing_else(const site::Topology& before, const site::Topology& 
     return other == pending->end()
                ? Status()
                : fail(ErrorKind::conflict,
-                      fmt::format("the cluster differs from the topology in other things too ({}): "
-                                  "look at \"twinsite plan\" and run \"twinsite apply\" first",
+                      fmt::format("the cluster differs from the topology in other respects too "
+                                  "({}); review \"twinsite plan\" and run \"twinsite apply\" first",
                                   site::to_text(*other)));
 }
 

@@ -40,7 +40,7 @@ Result<RunningCopy> copy_on(Machines& machines, const site::Lun& lun, const std:
         const auto said = TRY(machines.run(rehearsal.look));
         if (!said.ok()) {
             return fail(ErrorKind::invalid_config,
-                        fmt::format("{}: drbdadm does not take the new file of {}: {}", node,
+                        fmt::format("{}: drbdadm rejects the new configuration of {}: {}", node,
                                     lun.name, printable(said.error_text(), 200)));
         }
         copy.changes = deploy::volume_changes(said.out);
@@ -84,8 +84,9 @@ bool joins_everywhere(const std::vector<RunningCopy>& copies, const site::Lun& l
 
 Error may_not_join(const site::Lun& lun, const std::string& node) {
     return {ErrorKind::conflict,
-            fmt::format("the mirror {} does not run on {}: a volume joins it while both copies run",
-                        lun.name, node)};
+            fmt::format(
+                "the mirror {} is not running on {}; both replicas must be running to add a volume",
+                lun.name, node)};
 }
 
 bool is_stopped(const std::vector<RunningCopy>& copies) {

@@ -37,9 +37,10 @@ Result<Place> open_place(const std::string& where, std::string key) {
     }
     const auto path = where.find('/', ssh.size());
     if (!where.starts_with(ssh) || path == std::string::npos || path == ssh.size()) {
-        return fail(ErrorKind::invalid_config,
-                    fmt::format("\"{}\" is neither a folder nor ssh://[USER@]HOST[:PORT]/FOLDER",
-                                printable(where)));
+        return fail(
+            ErrorKind::invalid_config,
+            fmt::format("\"{}\" is neither a directory nor ssh://[USER@]HOST[:PORT]/DIRECTORY",
+                        printable(where)));
     }
     const std::string host = where.substr(0, path);
     Session there = TRY(Session::open(host.substr(ssh.size()),
@@ -121,8 +122,9 @@ Status back_up(const Options& options, const site::Topology& topology, const Sub
     }
     progress.end(fmt::format("Backup {} of {}: {}, of which {} are new.", added.number, how.subject,
                              in_mib(added.bytes), in_mib(added.new_bytes)));
-    return tidy.map_error(
-        [](const Error& error) { return error.in("the backup is good, but cleaning up failed"); });
+    return tidy.map_error([](const Error& error) {
+        return error.in("the backup succeeded, but the cleanup failed");
+    });
 }
 
 void show(const Options& options, std::int64_t number, const backup::Manifest& manifest) {
@@ -224,8 +226,8 @@ Status restore(const Options& options, const site::Topology& topology, const Res
                                              backup::describe_blocks(manifest, damaged));
     }
     if (!restores_to_stdout(how)) {
-        progress.end(how.yes ? fmt::format("It is restored to {}.", target)
-                             : fmt::format("It would overwrite {}. Add --yes to do it.", target));
+        progress.end(how.yes ? fmt::format("Restored the backup to {}.", target)
+                             : fmt::format("This would overwrite {}. Add --yes to do it.", target));
     }
     return {};
 }
@@ -261,8 +263,7 @@ Status read_backups(const Options& options, const site::Topology& topology,
     if (!how.verify) {
         return restore(options, topology, how, store, manifest);
     }
-    return store.verify(manifest).map(
-        [&] { Progress(options).end("All of its blocks are good."); });
+    return store.verify(manifest).map([&] { Progress(options).end("All blocks are intact."); });
 }
 
 } // namespace

@@ -52,7 +52,7 @@ Result<site::Xml> read_domain(const site::Vm& vm) {
         return fail(domain.error().in("this node needs the domain XML of " + vm.name));
     }
     if (domain->name != "domain" || domain->child("name") == nullptr) {
-        return fail(ErrorKind::invalid_config, vm.config + " is not a domain XML of libvirt");
+        return fail(ErrorKind::invalid_config, vm.config + " is not a libvirt domain XML file");
     }
     return domain;
 }
@@ -83,8 +83,8 @@ Status check_runs_as_configured(Session& host, const site::Topology& topology,
         return {};
     }
     return fail(ErrorKind::conflict,
-                fmt::format("{0} runs on other disks than its domain XML names: compare it with "
-                            "\"virsh domblklist {0}\" on {1}",
+                fmt::format("{0} is running with disks that differ from its domain XML: compare it "
+                            "with \"virsh domblklist {0}\" on {1}",
                             domain.child("name")->text, host.name()));
 }
 
@@ -98,10 +98,9 @@ Result<std::string> host_of(const site::ClusterState& state, const std::string& 
     const bool lost = !state.quorate || std::ranges::any_of(state.nodes, &site::NodeState::unclean);
     if (resource->running.size() > 1 || (resource->running.empty() ? lost : resource->failed) ||
         (!resource->pending.empty() && resource->pending != "Monitoring")) {
-        return fail(ErrorKind::conflict,
-                    fmt::format("{} is neither running steadily nor known to be stopped: try again "
-                                "when the cluster has settled",
-                                vm));
+        return fail(ErrorKind::conflict, fmt::format("{} is in transition or in an unknown state: "
+                                                     "try again when the cluster has settled",
+                                                     vm));
     }
     return resource->running.empty() ? "" : resource->running.front().node;
 }
@@ -142,7 +141,7 @@ Result<NamedDisk> find_unused(const site::Topology& topology, const std::string&
 Result<std::string> promoted_on(const site::ClusterState& state, const site::Lun& lun) {
     const site::ResourceState* mirror = state.resource(site::mirror_id(lun.name));
     if (mirror == nullptr || mirror->promoted_on().empty()) {
-        return fail(ErrorKind::conflict, lun.name + " is promoted nowhere");
+        return fail(ErrorKind::conflict, lun.name + " is not promoted on any node");
     }
     return std::string(mirror->promoted_on());
 }

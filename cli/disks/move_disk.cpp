@@ -63,11 +63,11 @@ public:
             progress_.end(fmt::format(
                 "{} of {} would be copied from {} to {}, {}.\nAdd --yes to do it.", disk.device,
                 name_, disk.place, to,
-                find_disk(topology_, to) ? "which loses what it holds" : "a new volume"));
+                find_disk(topology_, to) ? "overwriting its contents" : "a new volume"));
             return {};
         }
         TRY(move(disk.device, to));
-        progress_.end(fmt::format("The old data stay on {} until you remove it.", disk.place));
+        progress_.end(fmt::format("The old data remains on {} until you remove it.", disk.place));
         return {};
     }
 
@@ -100,8 +100,7 @@ private:
         add.wish.size_mib = (bytes + (1 << 20) - 1) >> 20;
         const bool exists = find_disk(topology_, to) && !is_unfinished(options_);
         if ((exists ? run_sync(options_, true) : run_volume_add(options_, add)) != Exit::fine) {
-            return fail(ErrorKind::conflict,
-                        "the disk was not moved: all nodes have to be ready for it");
+            return fail(ErrorKind::conflict, "the disk was not moved: not all nodes are ready");
         }
         mark_finished(options_);
         return read_files();
@@ -162,7 +161,8 @@ private:
             const auto ended = end_failed_move(plan);
             const std::string outcome = ended ? *ended : ended.error().message;
             if (find_host().value_or(plan.host) != plan.host) {
-                moved.error().message = fmt::format("{} has left {} meanwhile", name_, plan.host);
+                moved.error().message =
+                    fmt::format("{} has left {} in the meantime", name_, plan.host);
             }
             if (!moved.error().message.ends_with(outcome)) {
                 moved.error().message += "; " + outcome;
@@ -207,7 +207,7 @@ private:
         const std::string outcome = TRY(switchover.end());
         TRY(read_files());
         if (!site::choose_disk(topology_, domain_, plan.to)) {
-            return fail(ErrorKind::conflict, "the guest ended during the switch; " + outcome);
+            return fail(ErrorKind::conflict, "the guest stopped during the switchover; " + outcome);
         }
         progress_.end(outcome + ".");
         return {};
@@ -254,7 +254,7 @@ private:
             const std::int64_t tenth = number_after(job, "end") / 10 + 1;
             if (const std::int64_t now = number_after(job, "cur"); now > copied) {
                 if (now / tenth > copied / tenth) {
-                    progress_.doing(host.name(), fmt::format("{}0% are copied", now / tenth));
+                    progress_.doing(host.name(), fmt::format("{}0% copied", now / tenth));
                 }
                 copied = now;
                 deadline = Deadline::after(clock, longest_standstill);
@@ -267,7 +267,7 @@ private:
             TRY(guard.keep_alive());
             clock.pause(Milliseconds(1000));
         }
-        return fail(ErrorKind::timeout, "the copy gets no further");
+        return fail(ErrorKind::timeout, "the copy is making no progress");
     }
 
     const Options& options_;
@@ -286,7 +286,8 @@ Exit run_move_disk(const Options& options, const MoveOptions& move) {
     const Exit moved = with_topology(options, [&](const site::Topology&) -> Status {
         if (move.consent.yes && options.topology != Options().topology) {
             return fail(ErrorKind::invalid_config,
-                        "every node's own topology file is changed: leave --topology out");
+                        "--topology cannot be used, because this command changes the topology file "
+                        "on every node");
         }
         return MoveDisk(options, move).run();
     });

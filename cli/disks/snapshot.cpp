@@ -74,13 +74,13 @@ Status copy_for_clone(const Options& options, const site::Topology& topology,
                                              "--to, and add the VM with its own domain XML");
     }
     if (find_vm(topology, how.name)) {
-        return fail(ErrorKind::conflict, fmt::format("there is a VM {} already", how.name));
+        return fail(ErrorKind::conflict, fmt::format("VM {} already exists", how.name));
     }
     Storage storage(options, topology);
     TRY(storage.fill({how.to}, {{"", subject.disks.front().bytes}}, false));
     if (!how.yes) {
         Progress(options).end(fmt::format(
-            "The disk of {} would be copied to {}, which loses what it holds.", how.vm, how.to));
+            "The disk of {} would be copied to {}, overwriting its contents.", how.vm, how.to));
         return {};
     }
     const Snapshots taken =
@@ -144,10 +144,9 @@ Exit run_snapshot_rollback(const Options& options, const SnapshotOptions& how) {
         TRY(storage.overwrite(subject, images, how.yes, found));
         const std::string then = local_time(found.front().time);
         Progress(options).end(
-            how.yes
-                ? fmt::format("{} is as it was at {}.", how.subject, then)
-                : fmt::format("{} would lose all that was written since {}. Add --yes to do it.",
-                              how.subject, then));
+            how.yes ? fmt::format("Rolled {} back to its state at {}.", how.subject, then)
+                    : fmt::format("{} would lose all changes made since {}. Add --yes to do it.",
+                                  how.subject, then));
         return {};
     });
 }

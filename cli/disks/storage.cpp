@@ -115,7 +115,7 @@ Result<std::string> Storage::node_for(const site::DomainDisk& disk) {
                 all.push_back(*copy);
             } else {
                 tell_(own_name(),
-                      fmt::format("a copy of {} is left out: {}", lun.name, copy.error().message));
+                      fmt::format("skipping a replica of {}: {}", lun.name, copy.error().message));
             }
         }
         const backup::Copy preferred = TRY(backup::choose_copy(topology_, lun, all));
@@ -145,7 +145,7 @@ Status Storage::make_way(const Subject& subject, const std::string& name) {
             TRY(remove({old}));
         } else if (old.name == name) {
             return fail(ErrorKind::conflict,
-                        fmt::format("{} has a snapshot {} already", subject.key, name));
+                        fmt::format("{} already has a snapshot named {}", subject.key, name));
         }
     }
     return {};
@@ -157,7 +157,7 @@ Status Storage::check_copies(bool current) {
         if (now.promoted && !then.promoted) {
             return fail(ErrorKind::conflict,
                         fmt::format("{} has moved to {}, where its snapshot would slow the guests "
-                                    "down: it is given up; try again",
+                                    "down; the operation was aborted, try again",
                                     lun->name, then.node));
         }
         if (current && !now.current) {
@@ -267,9 +267,10 @@ Status Storage::overwrite(const Subject& subject, const Images& images, bool yes
     for (const backup::Image& image : images) {
         const auto disk = std::ranges::find(subject.disks, image.name, &site::DomainDisk::device);
         if (disk == subject.disks.end() || images.size() != subject.disks.size()) {
-            return fail(ErrorKind::conflict,
-                        subject.key +
-                            " had other disks then: restore them to empty volumes, with --to");
+            return fail(
+                ErrorKind::conflict,
+                subject.key +
+                    " had different disks at that time; restore them to unused volumes with --to");
         }
         TRY(writes.add(image, *disk));
     }
@@ -300,7 +301,7 @@ Status Storage::fill(const std::vector<std::string>& volumes, const Images& imag
         std::set(volumes.begin(), volumes.end()).size() != volumes.size()) {
         return fail(
             ErrorKind::invalid_config,
-            fmt::format("--to has to name one volume for each disk: {} in all", images.size()));
+            fmt::format("--to must name one volume for each disk, {} in total", images.size()));
     }
     ImageWrites writes(nodes_);
     std::vector<NamedDisk> disks;

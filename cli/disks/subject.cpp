@@ -23,7 +23,7 @@ Result<Disks> disks_of_vm(const site::Topology& topology, const std::string& nam
     for (const site::DomainDisk& disk : disks) {
         if (disk.volume == nullptr || !vm->uses(*disk.lun, *disk.volume)) {
             return fail(ErrorKind::conflict,
-                        fmt::format("{} of {} is {}, which is on none of its LUNs", disk.device,
+                        fmt::format("{} of {} is {}, which is not on any of its LUNs", disk.device,
                                     name, disk.place));
         }
     }
@@ -77,7 +77,7 @@ public:
         const std::string& name = user_.vm->name;
         tell(host_.name(), how_.freeze
                                ? "freeze the file systems of " + name
-                               : name + " is not frozen: its disks are taken as after a power cut");
+                               : name + " is not frozen: its snapshot will be crash-consistent");
         if (how_.pause) {
             tell(host_.name(), "pause " + name);
         }
@@ -89,8 +89,9 @@ public:
             TRY(host_.defer(virsh("domfsthaw", user_.domain), longest_hold));
             TRY(host_.execute(virsh("domfsfreeze", user_.domain), {}, how_.freeze_timeout)
                     .map_error([&](const Error& error) {
-                        return error.in(fmt::format("{} does not freeze (--no-freeze does without)",
-                                                    user_.vm->name));
+                        return error.in(fmt::format(
+                            "{} could not be frozen (see --freeze-timeout and --no-freeze)",
+                            user_.vm->name));
                     }));
         }
         if (how_.pause) {
@@ -232,8 +233,9 @@ Status while_quiesced(const site::Topology& topology, const Subject& subject, Qu
     }
     TRY(followed);
     TRY(done);
-    return released.map_error(
-        [](const Error& error) { return error.in("a guest did not hold still"); });
+    return released.map_error([](const Error& error) {
+        return error.in("a guest did not stay frozen or paused during the snapshot");
+    });
 }
 
 } // namespace twinsite::cli

@@ -69,7 +69,8 @@ Result<Session> session_to_end(const site::DiskMove& move) {
             return session_for_move(own_name(), move.vm);
         }
         if (deadline.passed(clock)) {
-            return fail(ready.error().in("the guest's host is neither in the cluster nor fenced"));
+            return fail(
+                ready.error().in("the guest's host has left the cluster but has not been fenced"));
         }
         clock.pause(between_looks);
     }
@@ -161,13 +162,14 @@ Status Switchover::enter(Phase phase) {
     return lacking.empty()
                ? Status()
                : fail(ErrorKind::timeout,
-                      fmt::format("{} neither confirms the switch nor is fenced", lacking.front()));
+                      fmt::format("{} has not confirmed the switchover and has not been fenced",
+                                  lacking.front()));
 }
 
 Status Switchover::begin() {
     progress_.doing(move_.host, "keep Pacemaker away from " + move_.vm);
     if (!TRY(guest_is(session_, domain_, "running"))) {
-        return fail(ErrorKind::conflict, move_.vm + " was paused or stopped meanwhile");
+        return fail(ErrorKind::conflict, move_.vm + " was paused or stopped in the meantime");
     }
     TRY(session_.limit_silence(longest_silence_in_switch));
     TRY(enter(Phase::switching));
@@ -196,7 +198,7 @@ Result<Guest> Switchover::end_copy() {
         }
     }
     TRY(cancelled);
-    return fail(ErrorKind::conflict, "the copy does not end when it is cancelled");
+    return fail(ErrorKind::conflict, "the block copy job did not stop after it was cancelled");
 }
 
 Status Switchover::resume() {
@@ -222,11 +224,10 @@ Status Switchover::record() {
             why = answer ? answer->output.error_text() : answer.error().message;
         }
         TRY(enter(Phase::moved));
-        return fail(
-            ErrorKind::unreachable,
-            fmt::format("{} of {} is now on {}, but {} still has the old files ({}) and will "
-                        "not start it: run the command again when that is mended",
-                        move_.device, move_.vm, move_.to, node.name, why));
+        return fail(ErrorKind::unreachable,
+                    fmt::format("{} of {} is now on {}, but {} still has the old files ({}) and "
+                                "will not start it: run the command again once that is fixed",
+                                move_.device, move_.vm, move_.to, node.name, why));
     }
     return {};
 }
@@ -236,11 +237,10 @@ Result<std::string> Switchover::end() {
         const Guest guest = TRY(end_copy());
         switch (site::ending_of(move_.phase, guest)) {
         case site::Ending::contradiction:
-            return fail(
-                ErrorKind::conflict,
-                fmt::format("{} was started by hand on its old disk, but its newest data are "
-                            "on {}: shut it down, then run the command again",
-                            move_.vm, move_.to));
+            return fail(ErrorKind::conflict,
+                        fmt::format("{} was started manually on its old disk, but its newest data "
+                                    "are on {}: shut it down, then run the command again",
+                                    move_.vm, move_.to));
         case site::Ending::give_up:
             TRY(move_.phase == Phase::switching ? resume() : Status());
             TRY(set_mark(session_, move_.vm, {}));
@@ -293,7 +293,7 @@ Exit run_record_disk_move(const Options& options, const std::string& vm) {
         const site::Vm* known = TRY(find_vm(topology, vm));
         const auto move = TRY(move_in_cluster(vm));
         if (!move || site::ending_of(move->phase, Guest::gone) != site::Ending::complete) {
-            return fail(ErrorKind::conflict, "the cluster knows of no disk that has moved");
+            return fail(ErrorKind::conflict, "the cluster has no record of a moved disk");
         }
         TRY(record_in_domain(topology, *known, *move));
         return record_in_topology(options.topology, *known, *move);

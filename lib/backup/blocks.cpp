@@ -45,7 +45,7 @@ Status whole(ssize_t moved, std::size_t size, const std::string& path) {
     }
     return static_cast<std::size_t>(moved) == size
                ? Status()
-               : fail(ErrorKind::conflict, path + " ends too early");
+               : fail(ErrorKind::conflict, path + " is shorter than expected");
 }
 
 /// "read" and "digest" take PATH OFFSET SIZE. "write" takes PATH OFFSET BYTES, and answers with the

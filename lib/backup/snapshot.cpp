@@ -51,7 +51,7 @@ Result<Words> room_for(const LogicalVolume& origin, const deploy::Lvm& lvm) {
     const auto full = static_cast<std::int64_t>(
         pool == nullptr ? -1 : std::max(pool->data_percent, pool->metadata_percent));
     if (full < 0) {
-        return fail(ErrorKind::conflict, fmt::format("LVM does not say how full {} is", name));
+        return fail(ErrorKind::conflict, fmt::format("LVM does not report the usage of {}", name));
     }
     if (full >= fullest_pool) {
         return fail(
@@ -92,7 +92,7 @@ Status check_snapshot_name(const std::string& name) {
         to_lower(name).find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789-.") !=
             std::string::npos) {
         return fail(ErrorKind::invalid_config,
-                    "the name of a snapshot has up to 40 letters, digits, hyphens and dots");
+                    "a snapshot name consists of up to 40 letters, digits, hyphens and dots");
     }
     return {};
 }
@@ -170,7 +170,7 @@ Result<Words> create_command(Snapshot& snapshot, const std::string& disk,
     const LogicalVolume* origin = lvm.find(disk);
     if (origin == nullptr) {
         return fail(ErrorKind::conflict,
-                    fmt::format("{} lies on {}, which is no logical volume: snapshots need LVM",
+                    fmt::format("{} is on {}, which is not a logical volume: snapshots need LVM",
                                 snapshot.volume, disk));
     }
     std::string name = fmt::format("{}+{}+{}", origin->name, snapshot.subject, snapshot.name);
@@ -213,8 +213,9 @@ Result<Copy> choose_copy(const site::Topology& topology, const site::Lun& lun,
                          std::vector<Copy> copies) {
     std::erase_if(copies, [](const Copy& copy) { return !copy.current; });
     if (copies.empty()) {
-        return fail(ErrorKind::conflict,
-                    fmt::format("no copy of {} answers and is known to be up to date", lun.name));
+        return fail(
+            ErrorKind::conflict,
+            fmt::format("no copy of {} is both reachable and known to be up to date", lun.name));
     }
     return *std::ranges::min_element(copies, {}, [&](const Copy& copy) {
         return std::pair(copy.promoted, topology.node(copy.node)->site == lun.home);

@@ -150,7 +150,7 @@ Status Store::open_for(const std::string& cluster) {
     }
     if (newest && newest->cluster != cluster) {
         return fail(ErrorKind::conflict,
-                    fmt::format("{} has backups of the cluster {}: take another folder", folder_,
+                    fmt::format("{} has backups of the cluster {}; use another directory", folder_,
                                 newest->cluster));
     }
     return change({"folder", folder_ + "/blocks"});

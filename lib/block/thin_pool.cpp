@@ -105,7 +105,7 @@ Result<PoolFill> parse_pool_status(std::string_view status) {
     const auto data = words.size() > 4 ? percent(words[2]) : std::nullopt;
     if (!metadata || !data) {
         return fail(ErrorKind::protocol,
-                    fmt::format("\"{}\" is no status of a thin pool", printable(status, 80)));
+                    fmt::format("\"{}\" is not a valid thin pool status", printable(status, 80)));
     }
     return PoolFill{.data_percent = *data,
                     .metadata_percent = *metadata,
@@ -143,7 +143,8 @@ Result<std::optional<PoolFill>> pool_below(const std::filesystem::path& device,
 
 std::string judge_pool(const PoolFill& pool, unsigned warn, unsigned alarm) {
     if (!pool.broken.empty()) {
-        return fmt::format("the thin pool below is {}: writes fail; extend it now", pool.broken);
+        return fmt::format("the underlying thin pool is {}: writes fail; extend it now",
+                           pool.broken);
     }
     const unsigned fullest = std::max(pool.data_percent, pool.metadata_percent);
     if (fullest < warn) {
@@ -151,11 +152,10 @@ std::string judge_pool(const PoolFill& pool, unsigned warn, unsigned alarm) {
     }
     const std::string fill =
         fmt::format("data {} %, metadata {} %", pool.data_percent, pool.metadata_percent);
-    return fullest < alarm
-               ? fmt::format("the thin pool below is filling up ({})", fill)
-               : fmt::format("THE THIN POOL BELOW IS NEARLY FULL ({}): when it is full every write "
-                             "fails; extend it now",
-                             fill);
+    return fullest < alarm ? fmt::format("the underlying thin pool is filling up ({})", fill)
+                           : fmt::format("the underlying thin pool is NEARLY FULL ({}): when it is "
+                                         "full every write fails; extend it now",
+                                         fill);
 }
 
 } // namespace twinsite::block

@@ -101,11 +101,11 @@ void begin_first_generation(const Lun& lun, const std::vector<std::string>& node
     } else {
         steps.push_back(drbdadm(home, fmt::format("make this copy of {} the source", lun.name),
                                 {"primary", "--force", lun.name}));
-        steps.push_back(drbdadm(home, "let go of " + lun.name, {"secondary", lun.name}));
+        steps.push_back(drbdadm(home, "demote " + lun.name, {"secondary", lun.name}));
     }
     for (const std::string& node : nodes) {
-        steps.push_back(
-            drbdadm(node, fmt::format("leave {} to the cluster", lun.name), {"down", lun.name}));
+        steps.push_back(drbdadm(node, fmt::format("hand {} over to the cluster", lun.name),
+                                {"down", lun.name}));
     }
 }
 
@@ -134,7 +134,7 @@ Step make_volume(const Topology& topology, const std::string& node, const std::s
         argv.insert(argv.end(), {"--virtualsize", size, "--thinpool", pool});
     }
     return {node,
-            fmt::format("make a disk of {} MiB, {}", volume.size_mib, name),
+            fmt::format("create logical volume {1} of {0} MiB", volume.size_mib, name),
             {.argv = std::move(argv), .input = {}, .timeout = service_timeout}};
 }
 
@@ -201,7 +201,7 @@ std::vector<Step> fencing_steps(const Topology& topology, const Reports& reports
             if (reports.contains(each.host) && (pdu || asker != each.host)) {
                 steps.push_back(
                     {asker,
-                     fmt::format("{} of {}", pdu ? "read the outlets" : "ask the BMC", each.host),
+                     fmt::format("{} of {}", pdu ? "read the outlets" : "query the BMC", each.host),
                      {.argv = {each.agent}, .input = each.options, .timeout = fencing_timeout}});
             }
         }
@@ -287,17 +287,17 @@ Result<std::vector<Step>> growth_steps(const Topology& topology, const Reports& 
         }
         if (volume_in_pool(topology, replica.node, replica.disk).empty()) {
             return fail(ErrorKind::conflict,
-                        fmt::format("{} on {} needs {} MiB, and is in no pool: make it larger "
-                                    "first",
+                        fmt::format("{} on {} needs {} MiB, and is in none of the configured "
+                                    "pools; extend it manually first",
                                     replica.disk, replica.node, wanted));
         }
         steps.push_back({replica.node,
-                         "make the disk larger",
+                         "extend the logical volume",
                          {.argv = {"lvextend", "--size", fmt::format("{}m", wanted), replica.disk},
                           .input = {},
                           .timeout = service_timeout}});
     }
-    steps.push_back(drbdadm(volume.replicas.front().node, "make the mirror larger",
+    steps.push_back(drbdadm(volume.replicas.front().node, "resize the mirror",
                             {"resize", fmt::format("{}/{}", lun.name, lun.drbd_volume(volume))}));
     return steps;
 }
@@ -324,7 +324,7 @@ std::vector<Step> sample_cluster_steps(const Reports& reports) {
 }
 
 Step leaving_step(const Topology& topology, const std::string& node) {
-    return systemctl(node, "end its part in the cluster",
+    return systemctl(node, "stop and disable the cluster services",
                      for_cluster_services("disable", topology, node));
 }
 
@@ -337,11 +337,11 @@ std::vector<Step> service_steps(const Topology& topology, const Reports& reports
             continue;
         }
         if (needs_drbd(topology, *node)) {
-            steps.push_back(systemctl(name, "leave the mirrors to Pacemaker", {"disable", "drbd"}));
+            steps.push_back(systemctl(name, "disable the drbd service", {"disable", "drbd"}));
         }
         if (watchdogs && !node->remote) {
             // It cannot be started by hand: Corosync brings it.
-            steps.push_back(systemctl(name, "let sbd watch the node", {"enable", "sbd"}));
+            steps.push_back(systemctl(name, "enable sbd", {"enable", "sbd"}));
         }
         steps.push_back(
             systemctl(name, "start the cluster", for_cluster_services("enable", topology, name)));

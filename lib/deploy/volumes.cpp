@@ -144,7 +144,8 @@ bool may_have_generation(const Reports& reports, const site::Replica& at) {
 }
 
 Step ask_for_generation(const Lun& lun, const Volume& volume, const site::Replica& at) {
-    return drbdmeta(lun, volume, at, "see what is on " + at.disk, of_some_peer(lun, {"get-gi"}));
+    return drbdmeta(lun, volume, at, "read the DRBD metadata on " + at.disk,
+                    of_some_peer(lun, {"get-gi"}));
 }
 
 Result<std::optional<std::string>> generation_in(const process::Output& output) {
@@ -194,7 +195,8 @@ std::vector<Step> joining_steps(const Lun& lun, std::vector<RunningCopy> copies)
                           [](const RunningCopy& copy) { return !copy.promoted; });
     std::vector<Step> steps;
     for (RunningCopy& copy : copies) {
-        steps.push_back(step(copy.node, "have the mirror " + lun.name + " take its new volume",
+        steps.push_back(step(copy.node,
+                             "reconfigure mirror " + lun.name + " to attach the new volume",
                              {"drbdadm", "adjust", lun.name}));
         steps.back().files = {std::move(copy.file)};
     }
@@ -241,8 +243,8 @@ std::vector<Step> leaving_steps(const Lun& lun, const Volume& volume,
             steps.push_back(step(copy.node, "demote " + volume_name(lun, volume),
                                  {"drbdsetup", "secondary", minor}));
         }
-        steps.push_back(step(copy.node, "have the mirror let go of " + volume_name(lun, volume),
-                             {"drbdadm", "adjust", lun.name}));
+        steps.push_back(
+            step(copy.node, "detach " + volume_name(lun, volume), {"drbdadm", "adjust", lun.name}));
         steps.back().files = {std::move(copy.file)};
     }
     return steps;

@@ -52,7 +52,7 @@ Status check_unused(const Topology& topology, const Lun& lun, const Volume& volu
     for (const Vm& vm : topology.vms) {
         if (vm.uses(lun, volume)) {
             return fail(ErrorKind::conflict,
-                        fmt::format("{} lives on {}, which would be overwritten: make an empty "
+                        fmt::format("{} uses {}, which would be overwritten; create an empty "
                                     "volume with \"twinsite volume add\"",
                                     vm.name, volume_name(lun, volume)));
         }

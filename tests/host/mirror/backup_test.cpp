@@ -175,7 +175,7 @@ TEST_F(Backups, a_guest_is_frozen_for_the_snapshot_and_always_thawed) {
     // It answers the first question, and then not for longer than a freeze may take.
     EXPECT_THAT(run("at-step 'freeze the' 'pkill -STOP qemu; (sleep 35; pkill -CONT qemu) &' " +
                     backup + " --freeze-timeout 30"),
-                HasSubstr("rot does not freeze"));
+                HasSubstr("rot could not be frozen"));
     EXPECT_TRUE(thawed());
     run("virsh domfsfreeze rot && " + backup);
     EXPECT_FALSE(thawed()) << "another tool has frozen it";
