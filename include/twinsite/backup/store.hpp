@@ -1,5 +1,5 @@
 // The backups of one VM or LUN: a folder of blocks that are named by their digests, and one
-// numbered manifest for each backup (docs/admin/backup.md, "What is in the folder").
+// numbered manifest for each backup (docs/admin/backup.md, "Backup format").
 #pragma once
 
 #include <twinsite/backup/blocks.hpp>
