@@ -14,27 +14,26 @@ namespace {
 constexpr std::chrono::minutes longest_growth_silence{15};
 constexpr std::chrono::seconds resize_timeout{30};
 
-Status check_resizable(Session& promoted, const site::Lun& lun) {
-    const std::string states = TRY(promoted.run({"drbdadm", "dstate", lun.name}));
-    const auto volumes = split(states);
-    if (!volumes.empty() && std::ranges::all_of(volumes, [&](const std::string& volume) {
-            return std::ranges::count(split(volume, "/"), "UpToDate") >= std::ssize(lun.replicas());
-        })) {
+Status check_resizable(Session& promoted, const site::Lun& lun, const site::Volume& volume) {
+    const std::string states = TRY(promoted.run(
+        {"drbdadm", "dstate", fmt::format("{}/{}", lun.name, lun.drbd_volume(volume))}));
+    if (std::ranges::count(split(states, "/\n"), "UpToDate") >= std::ssize(volume.replicas)) {
         return {};
     }
     return fail(ErrorKind::conflict,
                 fmt::format("{} can only grow while all replicas are connected and up to date; "
                             "their state is {}",
-                            lun.name, printable(join(volumes, " "))));
+                            lun.name, printable(trim(states))));
 }
 
 /// DRBD adopts the size only after its peers have answered.
-Result<std::int64_t> await_mirror_size(Session& promoted, const site::Volume& volume) {
+Result<std::int64_t> await_mirror_size(Session& promoted, const site::Volume& volume,
+                                       std::int64_t old_bytes) {
     SystemClock clock;
     Result<std::int64_t> bytes = 0;
     if (!poll_until(clock, Deadline::after(clock, resize_timeout), Milliseconds(200), [&] {
             bytes = size_of(promoted, volume);
-            return !bytes || *bytes >= volume.size_mib << 20;
+            return !bytes || (*bytes > old_bytes && *bytes >= volume.size_mib << 20);
         })) {
         return fail(ErrorKind::timeout, volume.device + " has not reached its new size");
     }
@@ -55,7 +54,7 @@ Result<std::int64_t> grow_mirror(Machines& machines, const site::Topology& topol
     if (steps.size() == 1 && old_bytes >= volume.size_mib << 20) {
         return old_bytes; // an interrupted run has done this part
     }
-    TRY(check_resizable(*promoted, *disk.lun));
+    TRY(check_resizable(*promoted, *disk.lun, volume));
     std::map<std::string, deploy::Lvm> lvm;
     for (const site::Replica& replica : volume.replicas) {
         Session* node = TRY(nodes.open(replica.node));
@@ -77,7 +76,7 @@ Result<std::int64_t> grow_mirror(Machines& machines, const site::Topology& topol
     }
     machines.progress().doing(name, "resize the mirror");
     TRY(promoted->execute(resize));
-    const std::int64_t bytes = TRY(await_mirror_size(*promoted, volume));
+    const std::int64_t bytes = TRY(await_mirror_size(*promoted, volume, old_bytes));
     TRY(promoted->undo());
     if (stale_bytes == 0) {
         machines.progress().end(fmt::format(

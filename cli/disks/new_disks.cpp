@@ -39,7 +39,12 @@ Result<deploy::Lvm> survey_lvm(Machines& machines, const std::string& node) {
         return fail(ErrorKind::internal,
                     fmt::format("{}: lvs failed: {}", node, printable(output->error_text(), 200)));
     }
-    return deploy::Lvm(output->out);
+    // lvs omits empty volume groups.
+    auto argv = deploy::Lvm::list_command();
+    argv.front() = "vgs";
+    argv.back() = "--options=vg_name,vg_free,vg_extent_size";
+    const auto groups = machines.run({node, "list the volume groups", {.argv = argv, .input = {}}});
+    return deploy::Lvm(output->out + (groups && groups->ok() ? groups->out : ""));
 }
 
 Result<bool> begins_with_zeros(Machines& machines, const site::Replica& at, std::int64_t bytes) {

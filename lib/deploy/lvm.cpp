@@ -112,9 +112,9 @@ std::vector<std::string> Lvm::list_command() {
 Lvm::Lvm(std::string_view listing) {
     for (const std::string_view line : lines(listing)) {
         LogicalVolume volume = parse_logical_volume(line);
-        // A volume has one line for each of its segments.
+        // A volume has one line for each of its segments. A line from vgs has only a group.
         const std::string& name = volume.path.empty() ? volume.full_name : volume.path;
-        if (!name.empty() && find(name) == nullptr) {
+        if (name.empty() ? !volume.group.empty() : find(name) == nullptr) {
             volumes_.push_back(std::move(volume));
         }
     }
@@ -154,7 +154,7 @@ Status Lvm::check_allocation(const std::string& pool,
     }
     const auto member = std::ranges::find(volumes_, pool, &LogicalVolume::group);
     if (member == volumes_.end()) {
-        return {}; // lvs omits an empty group; lvcreate refuses what does not fit into it
+        return {}; // lvcreate reports a missing group, and never overcommits one
     }
     std::int64_t extents = 0;
     for (const std::int64_t bytes : sizes) {

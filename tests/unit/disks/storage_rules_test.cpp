@@ -60,6 +60,7 @@ TEST(LvmSpace, volumes_take_whole_extents) {
     const Lvm lvm(lvs_line("root", 8));
     EXPECT_TRUE(lvm.check_allocation("vg0", {48 * one_mib, 52 * one_mib}));
     EXPECT_FALSE(lvm.check_allocation("vg0", {49 * one_mib, 49 * one_mib}));
+    EXPECT_FALSE(Lvm("LVM2_VG_NAME=empty|LVM2_VG_FREE=4096").check_allocation("empty", {one_mib}));
 }
 
 TEST(SnapshotTags, a_newer_version_is_listed_but_not_used) {
