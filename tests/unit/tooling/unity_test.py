@@ -82,6 +82,13 @@ class Unity(unittest.TestCase):
         self.configure("#include <stdio.h>\n", "int b(int EOF) { return EOF; }")
         self.assertEqual(self.build(), ["a.cpp.o", "b.cpp.o"])
 
+    def test_a_group_that_breaks_a_link_is_compiled_separately(self):
+        self.configure("int a;", "int b;")
+        (self.root / "main.cpp").write_text("extern int a; int b; int main() { return a; }")
+        with open(self.root / "CMakeLists.txt", "a") as project:
+            project.write("add_executable(main main.cpp)\ntarget_link_libraries(main p)\n")
+        self.assertEqual(self.build(), ["a.cpp.o", "b.cpp.o"])
+
     def test_a_real_error_fails_the_build(self):
         self.configure("int a;", "int b = missing;")
         self.assertIsNone(self.build())
