@@ -199,6 +199,20 @@ TEST(ArbitratedModel, every_cut_of_two_and_two_hosts_and_a_death) {
     play_all({{"a", 2}, {"b", 2}}, false);
 }
 
+/// About one seed in 300 exposes this bug, so use TWINSITE_MODEL_RUNS=2000 after changing a
+/// timeout. To save time, the search starts at a seed that is known to expose it.
+TEST(ArbitratedModel, the_random_search_finds_a_proof_of_death_after_one_second) {
+    Timing hasty;
+    hasty.dead = {Milliseconds(1'000), Milliseconds(1'000)};
+    std::string found;
+    for (unsigned seed = 1'220; seed < 3'000 && found.empty(); ++seed) {
+        World world(clusters[seed % clusters.size()], seed, hasty);
+        strike(world);
+        found = world.violation();
+    }
+    EXPECT_TRUE(found.ends_with("lives, but is proven dead by time")) << found;
+}
+
 TEST(ArbitratedModel, would_find_a_proof_of_death_that_comes_too_soon) {
     Timing hasty;
     hasty.dead = {Milliseconds(0), Milliseconds(0)};

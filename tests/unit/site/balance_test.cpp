@@ -75,7 +75,7 @@ void expect_no_worse(const Topology& before, const Topology& after) {
 
 TEST(Balance, is_never_worse_never_impure_and_comes_to_rest) {
     std::array<unsigned, 2> moves{};
-    for (unsigned seed = 0; seed < 100; ++seed) {
+    for (unsigned seed = 0; seed < 300; ++seed) {
         SCOPED_TRACE(seed);
         auto [topology, load] = random_cluster(seed);
         for (unsigned round = 0; !has_errors(topology); ++round) {
@@ -98,7 +98,7 @@ TEST(Balance, is_never_worse_never_impure_and_comes_to_rest) {
             topology = plan.after;
         }
     }
-    EXPECT_GT(std::ranges::min(moves), 25U);
+    EXPECT_GT(std::ranges::min(moves), 100U);
 }
 
 TEST(Balance, brings_together_who_talks_much_and_leaves_a_quiet_cluster_alone) {
