@@ -107,8 +107,8 @@ EventResult every_day(Stage& stage) {
     Script script(stage);
     const std::string first = stage.plan().node_names.front();
     must_be_refused(script, "lun add huge --home rz1 --size-mib 9999 --ip 10.77.2.104",
-                    "insufficient free space");
-    type(script, "twinsite lun remove huge --confirm huge --delete-data --yes");
+                    "not enough space");
+    script.run(first, "grep -c huge /etc/twinsite/topology.json | grep -x 0");
     type_until_done(script, "lun add green --home rz1 --size-mib 32 --ip 10.77.2.103 "
                             "--second-ip 10.77.1.103");
     script.run("rz2-b", "iscsi-inq iscsi://10.77.1.103/iqn.2026-11.com.example:green/0");
