@@ -1,0 +1,190 @@
+// What release 0.1.0 stored is read completely, and its interface still exists. See README.md.
+#include "agents/vip/record.hpp"
+#include "agents/vip/settings.hpp"
+#include "agents/vm/newest_data.hpp"
+#include "agents/vm/resource_identity.hpp"
+#include "arbiter/trust.hpp"
+#include "lib/witness/messages.hpp"
+#include "ocf/last_parameters.hpp"
+#include "tests/support/rooted_test.hpp"
+#include "tests/support/twinsite_run.hpp"
+#include "twinsited/health.hpp"
+
+#include <twinsite/backup/snapshot.hpp>
+#include <twinsite/backup/store.hpp>
+#include <twinsite/base/file.hpp>
+#include <twinsite/base/text.hpp>
+#include <twinsite/daemon/protocol.hpp>
+#include <twinsite/mirror/contact.hpp>
+#include <twinsite/mirror/memory.hpp>
+#include <twinsite/power/model.hpp>
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+namespace twinsite::testing {
+namespace {
+
+namespace fs = std::filesystem;
+using ::testing::ElementsAre;
+using ::testing::HasSubstr;
+using ::testing::Pair;
+
+constexpr std::int64_t recorded_disk_bytes = 4'415'488;
+
+/// Each test works on its own copy of the recorded files.
+class Release010 : public RootedTest {
+protected:
+    void SetUp() override {
+        RootedTest::SetUp();
+        fs::copy(TWINSITE_SOURCE_DIR "/tests/contract/compatibility/0.1.0", scratch.path());
+    }
+    [[nodiscard]] std::string stored(const std::string& name) const {
+        return read_file(scratch.path() / name).value();
+    }
+    /// Runs SCRIPT in the directory of the files. It must succeed.
+    std::string succeeds(const std::string& script) {
+        const auto done =
+            script_in_root("set -e; cd /files; export CIB_file=cib.xml\n" + script, scratch.path());
+        EXPECT_EQ(done.exit_code, 0) << done.out << done.err;
+        return done.out;
+    }
+};
+
+TEST_F(Release010, interface_is_a_subset_of_the_current_one) {
+    const std::string here = "/source/tests/contract/compatibility";
+    const auto done = run_in_root(
+        {"python3", here + "/interface.py", here + "/0.1.0/interface.txt"},
+        {{TWINSITE_SOURCE_DIR, "/source"}, {twinsite_program().parent_path(), "/programs"}},
+        std::chrono::seconds(280));
+    ASSERT_TRUE(done) << done.error().message;
+    EXPECT_EQ(done->exit_code, 0) << done->out << done->err;
+}
+
+TEST_F(Release010, topology_applies_to_its_cib_without_moving_or_restarting_anything) {
+    EXPECT_EQ(succeeds(R"(
+        crm_simulate -x cib.xml -S -q true -u rz1-a -u rz1-b -u rz2-a -u rz2-b -O cib.xml >log
+        crm_simulate -x cib.xml -S -O cib.xml >log
+        cibadmin --modify --xml-text '<cib have-quorum="1"/>'
+        twinsite --topology topology.json --output json apply --yes >applied
+        jq -c .movements applied
+        crm_mon -1 | grep -c 'vm_.*Started')"),
+              "[]\n4\n");
+}
+
+TEST_F(Release010, unfinished_command_resumes) {
+    // It continues with the step that failed, although the topology no longer has the VM.
+    EXPECT_THAT(succeeds(R"(
+        hostname rz1-a
+        mkdir -p /etc/twinsite
+        cp topology.json.unfinished /etc/twinsite
+        tail -n +2 topology.json.unfinished >/etc/twinsite/topology.json
+        ! twinsite vm remove rosa --confirm rosa --yes 2>&1)"),
+                HasSubstr("pdu-rz1.secret"));
+}
+
+TEST_F(Release010, backup_restores_every_byte) {
+    succeeds("tar -xf backup.tar.gz");
+    auto session = backup::Session::open("here", {twinsite_program(), "session"}, "0.1.0");
+    ASSERT_TRUE(session) << session.error().message;
+    backup::Store store(*session, scratch.path() / "vm-rot");
+    EXPECT_THAT(store.numbers().value(), ElementsAre(1));
+    const auto manifest = store.manifest(1).value();
+    EXPECT_EQ(manifest.cluster, "metro");
+    EXPECT_TRUE(manifest.files.contains("rot.xml"));
+    EXPECT_TRUE(store.verify(manifest));
+    const auto disk = scratch.write("disk", std::string(recorded_disk_bytes, '#'));
+    ASSERT_TRUE(backup::write_image(store.images(manifest).at(0), {&*session, disk}));
+    EXPECT_EQ(succeeds("sha256sum disk | cut -d ' ' -f 1"), stored("disk.sha256"));
+}
+
+TEST_F(Release010, snapshot_tags) {
+    const auto found = backup::snapshots_in("solo", stored("lvs.txt"));
+    ASSERT_EQ(found.size(), 1U);
+    EXPECT_EQ(found[0].subject, "vm:rot");
+    EXPECT_EQ(found[0].name, "monday");
+    EXPECT_EQ(found[0].volume, "red");
+    EXPECT_EQ(found[0].bytes, recorded_disk_bytes);
+    EXPECT_EQ(found[0].state, backup::Snapshot::State::good);
+    EXPECT_GT(found[0].time, 1'700'000'000);
+}
+
+TEST_F(Release010, mirror_record) {
+    const auto memory = mirror::MemoryFile(scratch.path(), scratch.path() / "spare", "red").load();
+    ASSERT_TRUE(memory) << memory.error().message;
+    const mirror::UnixTime at = std::stoll(succeeds("jq '.roles[0].at' red.json"));
+    EXPECT_EQ(*memory, (mirror::Memory{.roles = {{at, mirror::Role::primary}}}));
+}
+
+TEST_F(Release010, peer_record) {
+    const auto record = mirror::read_record(scratch.path(), "red").value();
+    EXPECT_EQ(record.contact.value_or(mirror::Contact{}).peer, mirror::Role::secondary);
+    EXPECT_EQ(mirror::text_of(record), stored("red.peer"));
+}
+
+TEST_F(Release010, witness_keys_and_the_trust_in_them) {
+    const auto state = witness::read_answer(stored("etcd.json"), "twinsite/metro/").value().state;
+    const arbiter::Presence& presence = state.present.at("solo");
+    EXPECT_EQ(presence.boot, state.boots.at("solo"));
+    EXPECT_THAT(presence.members, ElementsAre("solo"));
+    EXPECT_TRUE(presence.quorate);
+    const SystemClock clock;
+    arbiter::Trust trust(scratch.path() / "witness", clock);
+    trust.hear(state.memory);
+    EXPECT_TRUE(trust.covers("red"));
+}
+
+TEST_F(Release010, health_record) {
+    daemon::Health health(std::chrono::hours(1));
+    health.restore(stored("health"), {});
+    EXPECT_EQ(daemon::worst_of(health.shown()).level, daemon::Level::red);
+    EXPECT_EQ(health.to_text(), stored("health"));
+}
+
+TEST_F(Release010, load_history) {
+    // Only the last week is read, so the file is moved to the current hour.
+    const std::string text = stored("load");
+    EXPECT_EQ(succeeds(R"sh(
+        hour=$((EPOCHSECONDS / 3600))
+        mkdir -p /var/lib/twinsite/load
+        sed -E "1s/[0-9]+/$hour/" load >/var/lib/twinsite/load/$(printf %03d $((hour % 168)))
+        twinsite load-history)sh"),
+              text.substr(text.find('\n') + 1));
+}
+
+TEST_F(Release010, datagram_to_the_daemon) {
+    const auto message = daemon::parse_message(stored("datagram")).value();
+    EXPECT_EQ(message.resource, "address_red");
+    EXPECT_EQ(daemon::to_datagram(message), stored("datagram"));
+}
+
+TEST_F(Release010, notes_of_the_vm_agent) {
+    EXPECT_EQ(vm::IdentityNote(scratch.path(), "vm_rot").read(),
+              (hypervisor::DomainIdentity{"rot", "6f1c2a3e-0000-4000-8000-000000000001"}));
+    const vm::NewestDataNote note(scratch.path(), "vm_rot");
+    EXPECT_EQ(note.read(), (vm::NewestData{{"vda", "/tmp/overlay.qcow2", "/dev/drbd0", ""}}));
+    EXPECT_THAT(note.settled_on(), ElementsAre(Pair("vda", "/dev/drbd0")));
+}
+
+TEST_F(Release010, notes_of_the_vip_agent) {
+    const auto record = vip::RecordFile(scratch.path(), "address_red").read();
+    EXPECT_EQ(vip::to_text(record.value_or(vip::Record{})), stored("twinsite-vip-address_red"));
+    const ocf::Environment bare{{"OCF_RESOURCE_INSTANCE", "address_red"},
+                                {"HA_RSCTMP", scratch.path().string()}};
+    const auto completed = ocf::LastParameters(vip::description(), bare).completed("stop", bare);
+    EXPECT_EQ(completed.at("OCF_RESKEY_ip"), "127.77.0.1");
+    EXPECT_EQ(completed.at("OCF_RESKEY_nic"), "lo");
+}
+
+TEST_F(Release010, pdu_models) {
+    const auto names = split(succeeds("tar -xf pdu-models.tar.gz && echo -n netpdu/*.json"));
+    EXPECT_GE(names.size(), 30U);
+    for (const std::string& name : names) {
+        const auto models = power::parse_models(stored(name));
+        ASSERT_TRUE(models) << name << ": " << models.error().message;
+        EXPECT_FALSE(models->empty()) << name;
+    }
+}
+
+} // namespace
+} // namespace twinsite::testing
