@@ -5,6 +5,7 @@
 #include "cli/fleet.hpp"
 
 #include <twinsite/base/file.hpp>
+#include <twinsite/base/format_version.hpp>
 #include <twinsite/base/text.hpp>
 
 #include <fmt/format.h>
@@ -35,9 +36,20 @@ std::string heading_of(std::int64_t hour) {
     return fmt::format("hour {}\n", hour);
 }
 
+/// The text of FILE after its version line; empty if it is missing or damaged.
+/// Error: a newer release wrote it, so it must not be replaced.
+Result<std::string> read_load_file(const std::string& file) {
+    const std::string text = read_file(file, largest_file).value_or("");
+    const auto body = skip_version_line(text, file);
+    if (!body && is_newer_format(body.error())) {
+        return fail(body.error());
+    }
+    return std::string(body.value_or(""));
+}
+
 /// Empty when its place has another week's, or what a wrong clock has put there.
-site::History history_of(std::int64_t hour) {
-    const std::string text = read_file(file_of(hour), largest_file).value_or("");
+Result<site::History> history_of(std::int64_t hour) {
+    const std::string text = TRY(read_load_file(file_of(hour)));
     return text.starts_with(heading_of(hour)) ? site::parse_history(text) : site::History();
 }
 
@@ -121,14 +133,13 @@ Status sample_load(const site::Topology& topology) {
     const site::Metric time{"uptime", node->name};
     now[time].total = uptime;
 
-    const site::Reading before =
-        site::parse_history(read_file(last_reading, largest_file).value_or(""));
+    const std::int64_t hour = this_hour();
+    site::History history = TRY(history_of(hour));
+    const site::Reading before = site::parse_history(TRY(read_load_file(last_reading)));
     TRY(replace_file(last_reading, site::to_text(now), 0600));
     if (!before.contains(time)) {
         return {};
     }
-    const std::int64_t hour = this_hour();
-    site::History history = history_of(hour);
     site::add(history, site::between(before, now, uptime - before.at(time).total));
     return replace_file(file_of(hour), heading_of(hour) + site::to_text(history), 0600);
 }
@@ -137,7 +148,11 @@ Exit run_load_history() {
     site::History week;
     const std::int64_t now = this_hour();
     for (std::int64_t age = 0; age < ring_hours; ++age) {
-        site::add(week, history_of(now - age));
+        const auto history = history_of(now - age);
+        if (!history) {
+            return report({}, history.error(), Exit::usage);
+        }
+        site::add(week, *history);
     }
     fmt::print("{}", site::to_text(week));
     return Exit::fine;
@@ -153,7 +168,13 @@ Result<site::Load> collect_load(const site::Topology& topology) {
         if (!answer) {
             return fail(answer.error().in(node));
         }
-        const site::History its = site::parse_history(answer->output.out);
+        if (!answer->output.ok()) {
+            return fail(ErrorKind::protocol,
+                        fmt::format("cannot read the load history of {}: {}", node,
+                                    printable(trim(answer->output.err), 300)));
+        }
+        const site::History its = site::parse_history(
+            TRY(skip_version_line(answer->output.out, "the load history of " + node)));
         if (its.empty()) {
             return fail(ErrorKind::not_found,
                         node + " has recorded no load: run \"systemctl enable --now "

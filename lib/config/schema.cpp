@@ -233,6 +233,10 @@ std::string topology_schema() {
     schema.update(file.rule());
     schema["properties"]["$schema"] = {{"type", "string"},
                                        {"description", "Path of the schema, for editors"}};
+    schema["properties"]["version"] = {{"type", "integer"},
+                                       {"minimum", 1},
+                                       {"maximum", 1},
+                                       {"description", "Version of the file format. Default: 1"}};
     Document& lun = schema["properties"]["luns"]["additionalProperties"];
     lun["dependentRequired"] = {{"target", {"address"}}, {"address", {"target"}}};
     lun["if"] = {{"not", {{"required", {"volumes"}}}}};

@@ -1,6 +1,7 @@
 #include "lib/config/field_reader.hpp"
 
 #include <twinsite/base/file.hpp>
+#include <twinsite/base/format_version.hpp>
 #include <twinsite/config/topology_file.hpp>
 
 #include <fmt/format.h>
@@ -100,14 +101,33 @@ void check_remote_node(const site::Topology& topology, const site::Node& node, F
     }
 }
 
+/// Comes before all other keys, which a newer format may define differently.
+Status check_topology_version(const Json& json) {
+    const auto version = std::ranges::find(json.items, "version", &Json::name);
+    if (version == json.items.end()) {
+        return {};
+    }
+    auto supported =
+        check_format_version(version->kind == JsonKind::integer
+                                 ? std::to_string(version->integer)
+                                 : fmt::format("{} instead of an integer", describe(version->kind)),
+                             "the topology");
+    if (!supported) {
+        supported.error().kind = ErrorKind::invalid_config;
+    }
+    return supported;
+}
+
 } // namespace
 
 Result<Loaded> parse_topology(std::string_view text) {
     auto json = TRY(parse_json(text));
+    TRY(check_topology_version(json));
     Findings findings;
     site::Topology topology;
     FieldReader file(json, "", findings);
     file.allow("$schema"); // for editors
+    file.allow("version");
     file.read(topology);
     name_chap_users(topology);
     choose_drbd_versions(topology);
