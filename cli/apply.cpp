@@ -2,6 +2,7 @@
 #include "cli/prediction.hpp"
 
 #include <twinsite/site/check.hpp>
+#include <twinsite/site/preserved.hpp>
 
 #include <nlohmann/json.hpp>
 
@@ -52,6 +53,15 @@ Exit run_apply(const Options& options, const ApplyOptions& apply) {
     const auto prediction = predict(**live, *loaded.topology);
     if (!prediction) {
         return report(options, prediction.error(), exit_for_error(prediction.error()));
+    }
+    // No setting changes, but a later apply needs to know which of them are the topology's.
+    if (apply.consent.yes && prediction->changes.empty() &&
+        site::records_more_pairs(prediction->before, prediction->after)) {
+        Json document = {{"applied", false}};
+        if (const auto done = make_change(options, **live, *prediction, apply.consent, document);
+            !done) {
+            return report(options, done.error(), exit_for_error(done.error()), std::move(document));
+        }
     }
     return carry_out(options, **live, *prediction, apply.consent);
 }

@@ -1,15 +1,18 @@
 #include "cli/prediction.hpp"
 
 #include "cli/live.hpp"
+#include "cli/local_checks.hpp"
 
 #include <twinsite/arbiter/client.hpp>
 #include <twinsite/base/deadline.hpp>
+#include <twinsite/base/file.hpp>
 #include <twinsite/base/text.hpp>
 #include <twinsite/cluster/simulation.hpp>
 #include <twinsite/process/command.hpp>
 #include <twinsite/quorum/votes.hpp>
 #include <twinsite/site/change.hpp>
 #include <twinsite/site/check.hpp>
+#include <twinsite/site/preserved.hpp>
 #include <twinsite/site/render.hpp>
 #include <twinsite/site/site_map.hpp>
 
@@ -64,9 +67,25 @@ Result<Prediction> ask_pacemaker(site::Xml before, site::Xml after, bool nodes_a
 Result<site::Xml> with_topology(const cluster::Configuration& live, const site::Xml& before,
                                 const site::Topology& topology) {
     const auto quorum = live.acts() ? quorum::read_quorum() : fail(ErrorKind::unreachable, "");
-    return site::merge_cib(
-        before,
-        site::render_cib(quorum ? site::with_times_in_force(topology, quorum->options) : topology));
+    site::Topology in_force =
+        quorum ? site::with_times_in_force(topology, quorum->options) : topology;
+    // Corosync returns to its file at the next restart, so the longer of the two counts.
+    const site::Node* here = topology.node(own_name());
+    const auto file = quorum || (here != nullptr && !here->remote)
+                          ? read_file("/etc/corosync/corosync.conf")
+                          : fail(ErrorKind::not_found, "");
+    if (file) {
+        in_force =
+            site::with_times_in_force(std::move(in_force), site::read_corosync_file(*file).options);
+    }
+    site::Xml after = TRY(site::merge_cib(before, site::render_cib(in_force)));
+    std::optional<std::int64_t> excess_ms;
+    const bool token_known = !live.acts() || (quorum && quorum->options.token_ms > 0);
+    if (const auto sbd = sbd_timeout_here(); sbd && file && token_known) {
+        excess_ms = site::self_fencing_excess_ms(topology, *file, *sbd);
+    }
+    site::preserve_fencing_timeouts(before, after, excess_ms);
+    return after;
 }
 
 } // namespace
@@ -85,7 +104,11 @@ Result<std::vector<site::ConfigChange>> changes_by(cluster::Configuration& live,
 Result<Prediction> predict(cluster::Configuration& live, const site::Topology& topology) {
     site::Xml before = TRY(live.read());
     site::Xml after = TRY(with_topology(live, before, topology));
-    return predict_change(live, std::move(before), std::move(after));
+    Prediction prediction = TRY(predict_change(live, std::move(before), std::move(after)));
+    prediction.notes = site::preserved_timeouts(topology, prediction.after);
+    std::ranges::move(site::preserved_parameters(prediction.after),
+                      std::back_inserter(prediction.notes));
+    return prediction;
 }
 
 Json to_json(const Prediction& prediction) {
@@ -105,6 +128,9 @@ Json to_json(const Prediction& prediction) {
     }
     if (prediction.when_maintenance_ends) {
         json["when_maintenance_ends"] = to_json(*prediction.when_maintenance_ends);
+    }
+    if (!prediction.notes.empty()) {
+        json["notes"] = prediction.notes;
     }
     return json;
 }
@@ -127,6 +153,9 @@ void print_maintenance(const std::vector<site::Movement>& movements) {
 } // namespace
 
 void print_prediction(const Prediction& prediction) {
+    for (const std::string& note : prediction.notes) {
+        fmt::print("note: {}\n", note);
+    }
     if (prediction.changes.empty()) {
         fmt::print("nothing to change\n");
         if (prediction.when_maintenance_ends) {

@@ -1,3 +1,5 @@
+#include "lib/site/change/written_pairs.hpp"
+
 #include <twinsite/base/text.hpp>
 #include <twinsite/site/change.hpp>
 
@@ -92,7 +94,8 @@ void compare_section(const Xml& before, const Xml& after, std::vector<ConfigChan
         const auto old = old_by_id.find(element.get("id"));
         if (old == old_by_id.end()) {
             changes.push_back({ChangeKind::add, after.name, std::string(element.get("id")), {}});
-        } else if (*old->second != element) {
+        } else if (*old->second != element &&
+                   without_written_marks(*old->second) != without_written_marks(element)) {
             changes.push_back({ChangeKind::change, after.name, std::string(element.get("id")),
                                describe(*old->second, element)});
         }

@@ -1,5 +1,5 @@
 #include "lib/site/change/ownership.hpp"
-#include "lib/site/model/ours.hpp"
+#include "lib/site/change/written_pairs.hpp"
 #include "lib/site/model/pacemaker_syntax.hpp"
 
 #include <twinsite/site/change.hpp>
@@ -31,11 +31,11 @@ bool has_pair(const Xml& set, std::string_view name) {
                        [&](const Xml& pair) { return is_called(pair, name); });
 }
 
-/// SET gets what WANTED says; pairs that twinsite could state but does not are dropped.
+/// SET gets what WANTED says; pairs that twinsite wrote and no longer wants are dropped.
 void merge_pairs(Xml& set, const Xml& wanted) {
     std::erase_if(set.children, [&](const Xml& pair) {
         const std::string_view name = older_name(pair.get("name"));
-        return pair.name == "nvpair" && may_be_stated(name) && !has_pair(wanted, name);
+        return pair.name == "nvpair" && is_removable(pair) && !has_pair(wanted, name);
     });
     for (const Xml& pair : wanted.children) {
         const std::string_view name = pair.get("name");
@@ -44,7 +44,11 @@ void merge_pairs(Xml& set, const Xml& wanted) {
             continue;
         }
         for (Xml& mine : set.children) { // both names of an option: the newer one would win
-            if (is_called(mine, name) && !satisfies(name, mine.get("value"), pair.get("value"))) {
+            if (!is_called(mine, name)) {
+                continue;
+            }
+            mark_written(mine);
+            if (!satisfies(name, mine.get("value"), pair.get("value"))) {
                 mine.set("value", pair.get("value"));
             }
         }
@@ -78,6 +82,34 @@ void merge_operations(Xml& live, const Xml& wanted) {
     }
 }
 
+/// Each stays behind the member that it follows in GROUP: a new order would restart them.
+void keep_foreign_members(const Xml& group, std::vector<Xml>& members) {
+    auto place = members.begin();
+    for (const Xml& child : group.children) {
+        const auto ours = std::ranges::find(members, child.get("id"),
+                                            [](const Xml& member) { return member.get("id"); });
+        if (ours != members.end()) {
+            place = ours + 1;
+        } else if (is_foreign_member(group, child)) {
+            place = members.insert(place, child) + 1;
+        }
+    }
+}
+
+/// RESOURCE is about to be removed with all that it contains.
+Status check_no_foreign_members(const Xml& resource) {
+    for (const Xml& member : resource.children) {
+        if (is_foreign_member(resource, member)) {
+            return fail(
+                ErrorKind::conflict,
+                fmt::format("cannot remove the group {}: it contains \"{}\", which twinsite "
+                            "did not create; remove that resource from the group first",
+                            resource.get("id"), member.get("id")));
+        }
+    }
+    return {};
+}
+
 void merge_resource(Xml& live, const Xml& wanted) {
     for (const auto& [key, value] : wanted.attributes) {
         live.set(key, value);
@@ -106,8 +138,10 @@ void merge_resource(Xml& live, const Xml& wanted) {
             merge_pairs(set, Xml{});
         }
     }
+    keep_foreign_members(live, members);
     std::erase_if(live.children, [&](const Xml& child) {
-        return child.name == "primitive" || (is_pairs(child) && child.children.empty());
+        return child.name == "primitive" ||
+               (is_pairs(child) && child.children.empty() && !child.has("id-ref"));
     });
     // The schema wants attributes and operations around members in no fixed order, but a stable
     // one keeps a second apply silent: members stay where pcs puts them, in front.
@@ -131,10 +165,14 @@ Status merge_resources(Xml& live, const Xml& wanted, const std::unordered_set<st
     for (const Xml& resource : wanted.children) {
         wanted_by_id.emplace(resource.get("id"), &resource);
     }
-    std::erase_if(live.children, [&](const Xml& resource) {
+    const auto is_gone = [&](const Xml& resource) {
         const std::string id(resource.get("id"));
         return owned.contains(id) && !wanted_by_id.contains(id);
-    });
+    };
+    for (const Xml& resource : live.children) {
+        TRY(is_gone(resource) ? check_no_foreign_members(resource) : Status{});
+    }
+    std::erase_if(live.children, is_gone);
     std::unordered_set<std::string> foreign;
     std::unordered_map<std::string, std::size_t> ours;
     for (std::size_t i = 0; i < live.children.size(); ++i) {
@@ -262,7 +300,7 @@ Status merge_nodes(Xml& live, const Xml& wanted) {
             for (Xml& pair : fresh.children) {
                 pair.set("id", fmt::format("{}-{}", id, pair.get("name")));
             }
-            found->add(std::move(fresh));
+            mark_written(found->add(std::move(fresh)));
         }
         take_back(*found, node);
     }
@@ -330,7 +368,9 @@ Result<Xml> merge_cib(const Xml& live, const Xml& wanted) {
     TRY(check_writable(live.get("validate-with")));
     take_back_health_strategy(*configuration, *want);
     auto owned = owned_resources(*configuration);
-    for (const Xml& section : want->children) {
+    mark_earlier_release(*configuration);
+    for (Xml section : want->children) {
+        mark_written(section);
         Xml& mine = configuration->ensure(section.name);
         Status done;
         if (section.name == "crm_config") {
@@ -358,6 +398,7 @@ Result<Xml> merge_cib(const Xml& live, const Xml& wanted) {
     }
     drop_bans_of_gone_resources(*configuration);
     merge_tag(*configuration, *want);
+    unmark_referenced(*configuration);
     return merged;
 }
 

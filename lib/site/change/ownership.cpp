@@ -66,6 +66,17 @@ bool is_owned(const std::unordered_set<std::string>& owned, const Item& item) {
     return owned.contains(item.id) || owned.contains(item.group) || owned.contains(item.clone);
 }
 
+bool is_foreign_member(const Xml& group, const Xml& member) {
+    const std::string prefix = lun_group_id("");
+    if (group.name != "group" || member.name != "primitive" ||
+        !group.get("id").starts_with(prefix)) {
+        return false;
+    }
+    const std::string_view lun = group.get("id").substr(prefix.size());
+    const std::string_view id = member.get("id");
+    return id != address_id(lun) && id != second_address_id(lun) && id != target_id(lun);
+}
+
 Status check_conflicts(const Xml& live, const Xml& wanted,
                        const std::unordered_set<std::string>& owned) {
     std::unordered_map<std::string, std::string> ours;

@@ -22,10 +22,13 @@ void adopt_connections(const Xml& live, const Xml& wanted, std::unordered_set<st
 /// Whether ITEM, or the group or clone that it is in, is in OWNED.
 bool is_owned(const std::unordered_set<std::string>& owned, const Item& item);
 
+/// Whether MEMBER is a primitive that an administrator added to GROUP, a LUN's group.
+bool is_foreign_member(const Xml& group, const Xml& member);
+
 /// A first set of that kind that applies always (one with a rule is the admin's own).
 inline Xml* plain_set(Xml& element, std::string_view kind) {
     for (Xml& child : element.children) {
-        if (child.name == kind && child.child("rule") == nullptr) {
+        if (child.name == kind && child.child("rule") == nullptr && !child.has("id-ref")) {
             return &child;
         }
     }

@@ -1,0 +1,2 @@
+twinsite_test(cli_preserve LABEL contract TIMEOUT 600 SOURCES preserve_test.cpp LINK twinsite_site twinsite_test_topologies)
+add_dependencies(test_contract_cli_preserve twinsite)
