@@ -3,6 +3,7 @@
 #include "cli/common_arguments.hpp"
 #include "cli/disks/arguments.hpp"
 #include "cli/disks/volume_arguments.hpp"
+#include "cli/help.hpp"
 #include "cli/load_history.hpp"
 #include "cli/setup/arguments.hpp"
 #include "cli/vm/arguments.hpp"
@@ -213,6 +214,8 @@ void describe_names(CLI::App& app, Arguments& all) {
 
 void describe(CLI::App& app, Arguments& arguments) {
     app.name("twinsite");
+    app.formatter_fn([](const CLI::App* command, const std::string& /*name*/,
+                        CLI::AppFormatMode /*mode*/) { return help_text(*command); });
     app.require_subcommand(1);
     app.fallthrough();
     app.set_version_flag("--version", TWINSITE_VERSION);

@@ -3,6 +3,7 @@
 #include "cli/commands.hpp"
 #include "cli/edited_topology.hpp"
 #include "cli/fleet.hpp"
+#include "cli/help.hpp"
 
 #include <twinsite/base/text.hpp>
 
@@ -53,6 +54,19 @@ Exit carry_out(const CLI::App& app, const Arguments& arguments) {
     return exit;
 }
 
+int usage_error(const CLI::App& app, const std::vector<std::string>& words,
+                const CLI::ParseError& problem) {
+    const CLI::App* command = &app;
+    while (!command->get_subcommands().empty()) {
+        command = command->get_subcommands().front();
+    }
+    const std::string wrong = explain_misuse(app, words);
+    fmt::print(stderr, "twinsite: {}\nRun \"twinsite {}{}--help\" for usage.\n",
+               wrong.empty() ? plain_parser_message(problem.what()) : wrong, command_path(*command),
+               command == &app ? "" : " ");
+    return static_cast<int>(Exit::usage);
+}
+
 int run(int argc, char** argv) {
     const std::vector<std::string> words(argv + 1, argv + std::max(argc, 1));
     Arguments arguments;
@@ -64,13 +78,7 @@ int run(int argc, char** argv) {
         app.parse(argc, argv);
         arguments.settle();
     } catch (const CLI::ParseError& problem) {
-        const bool asked_for_help = problem.get_exit_code() == 0;
-        if (const std::string wrong = asked_for_help ? "" : explain_misuse(app, words);
-            !wrong.empty()) {
-            fmt::print(stderr, "twinsite: {}\nRun \"twinsite --help\" for more.\n", wrong);
-            return static_cast<int>(Exit::usage);
-        }
-        return app.exit(problem) == 0 ? 0 : static_cast<int>(Exit::usage);
+        return problem.get_exit_code() == 0 ? app.exit(problem) : usage_error(app, words, problem);
     }
     return static_cast<int>(carry_out(app, arguments));
 }

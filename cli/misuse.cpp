@@ -1,10 +1,12 @@
 #include "cli/arguments.hpp"
+#include "cli/help.hpp"
 
 #include <twinsite/base/text.hpp>
 
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <utility>
 #include <vector>
 
 namespace twinsite::cli {
@@ -24,9 +26,8 @@ std::vector<std::string> names_of_commands(const CLI::App& app) {
 
 const CLI::App* command_named(const CLI::App& app, const std::string& name) {
     const auto all = app.get_subcommands({});
-    const auto found = std::find_if(all.begin(), all.end(), [&](const CLI::App* command) {
-        return command->get_name() == name;
-    });
+    const auto found = std::find_if(
+        all.begin(), all.end(), [&](const CLI::App* command) { return command->check_name(name); });
     return found == all.end() ? nullptr : *found;
 }
 
@@ -55,6 +56,10 @@ public:
             only_arguments_ = true;
             return {};
         }
+        if (std::exchange(value_required_, false)) { // even one that looks like an option
+            --values_due_;
+            return {};
+        }
         if (word.starts_with("-") && word.size() > 1) {
             return option(word);
         }
@@ -62,9 +67,11 @@ public:
             --values_due_;
             return {};
         }
-        return command_ == nullptr ? command(word) : argument(word);
+        return argument(word);
     }
-    [[nodiscard]] bool has_command() const { return command_ != nullptr; }
+    /// The program, or the innermost command so far.
+    [[nodiscard]] const CLI::App& current() const { return command_ == nullptr ? app_ : *command_; }
+    [[nodiscard]] bool has_command() const { return current().get_require_subcommand_min() == 0; }
 
 private:
     [[nodiscard]] const CLI::Option* find(const std::string& name) const {
@@ -82,17 +89,20 @@ private:
             if (command_ != nullptr) {
                 add_options(*command_, known);
             }
-            const std::string of =
-                command_ == nullptr ? std::string("option") : "option of " + command_->get_name();
+            const std::string of = command_ == nullptr ? std::string("option")
+                                                       : "option of " + command_path(*command_);
             return no_such(of, name, known);
         }
         values_due_ = equals == std::string::npos ? found->get_items_expected_max() : 0;
+        value_required_ = values_due_ > 0;
         return {};
     }
     std::string command(const std::string& word) {
-        command_ = command_named(app_, word);
+        const CLI::App& parent = current();
+        command_ = command_named(parent, word);
         if (command_ == nullptr) {
-            return no_such("command", word, names_of_commands(app_));
+            return no_such(&parent == &app_ ? "command" : "command of " + command_path(parent),
+                           word, names_of_commands(parent));
         }
         for (const CLI::Option* option : command_->get_options()) {
             if (option->get_positional()) {
@@ -103,18 +113,19 @@ private:
         return {};
     }
     std::string argument(const std::string& word) {
-        if (command_ == nullptr) {
+        if (!has_command()) {
             return command(word);
         }
-        return arguments_due_-- > 0
-                   ? std::string{}
-                   : fmt::format("{} does not take \"{}\"", command_->get_name(), printable(word));
+        return arguments_due_-- > 0 ? std::string{}
+                                    : fmt::format("{} does not take \"{}\"",
+                                                  command_path(current()), printable(word));
     }
 
     const CLI::App& app_;
     const CLI::App* command_ = nullptr;
     int values_due_ = 0;    ///< of the option before
     int arguments_due_ = 0; ///< that the command still takes
+    bool value_required_ = false;
     bool only_arguments_ = false;
 };
 
@@ -127,9 +138,49 @@ std::string explain_misuse(const CLI::App& app, std::span<const std::string> wor
             return wrong;
         }
     }
-    return walk.has_command() ? std::string{}
-                              : fmt::format("a command is missing; there are: {}",
-                                            join(names_of_commands(app), ", "));
+    if (walk.has_command()) {
+        return {};
+    }
+    const std::string path = command_path(walk.current());
+    const std::string known = join(names_of_commands(walk.current()), ", ");
+    return path.empty() ? "a command is missing; there are: " + known
+                        : fmt::format("{} needs a command: {}", path, known);
+}
+
+std::string plain_parser_message(const std::string& message) {
+    const auto has = [&](std::string_view text) { return message.find(text) != std::string::npos; };
+    const auto before = [](const std::string& text, std::string_view mark) {
+        return text.substr(0, text.find(mark));
+    };
+    const auto after = [&](std::string_view mark) {
+        return message.substr(message.find(mark) + mark.size());
+    };
+    const std::string option = before(message, ": ");
+    if (has(": Value ") && has(" not in range ")) {
+        return fmt::format("{}: \"{}\" is not a number from {}", option,
+                           printable(before(after(": Value "), " not in range ")),
+                           join(split(after(" not in range "), "[]- to"), " to "));
+    }
+    if (has(": ") && has(" not in {")) {
+        return fmt::format("{}: \"{}\" is not one of: {}", option,
+                           printable(before(after(": "), " not in {")),
+                           join(split(after(" not in {"), ",}"), ", "));
+    }
+    if (message.starts_with("Could not convert: ") && has(" = ")) {
+        return fmt::format("{}: \"{}\" is not a valid value", before(after(": "), " = "),
+                           printable(after(" = ")));
+    }
+    if (has(" required ") && message.ends_with(" missing")) {
+        return option + " needs a value";
+    }
+    if (has(": At Most ") || has(": At most ")) {
+        return option + " is given too often";
+    }
+    if (has(" excludes --")) {
+        return fmt::format("{} cannot be combined with {}", before(message, " excludes "),
+                           after(" excludes "));
+    }
+    return message;
 }
 
 } // namespace twinsite::cli

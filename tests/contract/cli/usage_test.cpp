@@ -126,7 +126,7 @@ TEST_F(Usage, what_is_wrong_is_named_with_the_nearest_right_word) {
         {{"move", "vm", "rot", "--two", "rz1"},
          "there is no option of move \"--two\"; did you mean \"--to\"?"},
         {{"move", "vm", "rot"}, "--to is required"},
-        {{"render", "--format", "yaml"}, "yaml not in"},
+        {{"render", "--format", "yaml"}, "\"yaml\" is not one of: cib, pcs"},
     };
     for (const Row& row : rows) {
         const auto run = run_twinsite(row.words);

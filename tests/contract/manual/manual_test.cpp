@@ -84,10 +84,15 @@ INSTANTIATE_TEST_SUITE_P(Manual, Page,
 
 TEST(Manual, names_every_command_and_option_of_twinsite) {
     const std::string help = run_twinsite({"--help"}).out;
-    const auto commands = found(help.substr(help.find("Subcommands:")), "\n  ([a-z][a-z-]*) ");
+    const auto commands = found(help, "\n  ([a-z][a-z-]*) ");
     std::set<std::string> words = found(help, "(--[a-z-]+)");
     for (const std::string& command : commands) {
-        words.merge(found(run_twinsite({command, "--help"}).out, "(--[a-z-]+)"));
+        const std::string its = run_twinsite({command, "--help"}).out;
+        words.merge(found(its, "(--[a-z-]+)"));
+        for (const std::string& below : found(its, "\n  ([a-z][a-z-]*) ")) {
+            words.insert(below);
+            words.merge(found(run_twinsite({command, below, "--help"}).out, "(--[a-z-]+)"));
+        }
     }
     words.insert(commands.begin(), commands.end());
     EXPECT_GT(commands.size(), 10U);
