@@ -36,29 +36,35 @@ Exit run_rehearse(const Options& options, std::vector<std::string> words);
 
 inline CLI::App* describe_rehearse(CLI::App& app, RehearseOptions& how) {
     auto* command = app.add_subcommand(
-        "rehearse", "Play failures on a small copy of the cluster, on this machine");
-    command->add_option("TOPOLOGY", how.topology, "The same as --topology");
+        "rehearse", "Simulate failures on a scaled-down local copy of the cluster");
+    command->add_option("TOPOLOGY", how.topology, "Same as --topology");
     auto* events = command->add_option(
-        "--events", how.events, "A file with one event a line; by default every single failure");
-    auto* all = command->add_flag("--all", how.all, "Pairs of failures, too")->excludes(events);
-    command->add_option("--campaign", how.campaign_minutes, "Random faults, for so many minutes")
+        "--events", how.events, "File with one event per line (default: every single failure)");
+    auto* all =
+        command->add_flag("--all", how.all, "Also simulate pairs of failures")->excludes(events);
+    command
+        ->add_option("--campaign", how.campaign_minutes,
+                     "Inject random faults for this many minutes")
         ->check(CLI::Range(1U, 1200U))
         ->excludes(events, all);
-    command->add_option("--policy", how.policies, "Under these isolation policies, side by side")
+    command
+        ->add_option("--policy", how.policies,
+                     "Compare these isolation policies: keep-home, majority, arbitrated")
         ->check(CLI::IsMember({"keep-home", "majority", "arbitrated"}))
         ->delimiter(',')
         ->allow_extra_args(false);
-    auto* image = command->add_option("--guest-image", how.guest_image,
-                                      "VMs boot this raw image of a Linux, not a tiny guest");
-    command->add_option("--guest-vm", how.guest_vms, "Only these do")
+    auto* image =
+        command->add_option("--guest-image", how.guest_image,
+                            "Boot VMs from this raw Linux image instead of the minimal guest");
+    command->add_option("--guest-vm", how.guest_vms, "Boot only these VMs from the image")
         ->delimiter(',')
         ->allow_extra_args(false)
         ->needs(image);
-    command->add_option("--guest-mib", how.guest_mib, "Their memory in MiB; by default 256")
+    command->add_option("--guest-mib", how.guest_mib, "Memory of those VMs in MiB (default: 256)")
         ->check(CLI::Range(32U, 65536U))
         ->needs(image);
-    command->add_option("--report", how.report, "Write a page of HTML there");
-    command->add_flag("--dry-run", how.dry_run, "Only list the events, and what is scaled down");
+    command->add_option("--report", how.report, "Write an HTML report to this file");
+    command->add_flag("--dry-run", how.dry_run, "Only list the events and what is scaled down");
     return command;
 }
 

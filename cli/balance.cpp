@@ -44,13 +44,14 @@ Result<Advice> advice_for(const site::Topology& topology, const BalanceOptions& 
     if (advice.hours < how.min_hours) {
         return fail(
             ErrorKind::conflict,
-            fmt::format("{:.1f} hours of load are recorded: wait for {}, or lower --min-hours",
+            fmt::format("only {:.1f} hours of load are recorded: wait for {}, or lower --min-hours",
                         advice.hours, how.min_hours));
     }
     advice.hints = site::sizing_hints(topology, advice.load, how.min_hours * hour);
     if (const auto unseen = site::estimate_unseen(topology, advice.load); !unseen.empty()) {
-        advice.hints.push_back(fmt::format(
-            "Never seen running, and counted with the mean load: {}.", join(unseen, ", ")));
+        advice.hints.push_back(
+            fmt::format("No load is recorded for these VMs, so the average is assumed: {}.",
+                        join(unseen, ", ")));
     }
     advice.plan = site::balance(topology, advice.load, most_moves);
     return advice;
@@ -98,8 +99,8 @@ void print(const site::Topology& topology, const Advice& advice) {
                         percent(now[i].cpu, then[i].cpu),
                         percent(now[i].memory, then[i].memory)});
     }
-    fmt::print("Means of the last {:.0f} hours, with everything at home:\n{}\n", advice.hours,
-               join(table_lines(rows, false), "\n"));
+    fmt::print("Averages over the last {:.0f} hours, with all resources in their home sites:\n{}\n",
+               advice.hours, join(table_lines(rows, false), "\n"));
     for (const auto& [lun, rate] : advice.load.written) {
         fmt::print("LUN {} is written at {:.1f} MiB/s.\n", lun, rate);
     }
@@ -143,11 +144,10 @@ Status write_places(const Options& options, const site::Topology& before,
     const auto live = TRY(look_at_cluster());
     if (const auto missing = site::missing_in(site::map_sites(before, live.state));
         !missing.empty()) {
-        return fail(ErrorKind::conflict, "nothing is moved while " + missing);
+        return fail(ErrorKind::conflict, "cannot balance while " + missing);
     }
     if (run_plan(options) != Exit::fine || run_sync(options, false) != Exit::fine) {
-        return fail(ErrorKind::conflict,
-                    "nothing is moved before the topology is synced and applied");
+        return fail(ErrorKind::conflict, "cannot balance until the topology is synced and applied");
     }
     const auto edited = TRY(edit_topology(options.topology, [&](const std::string& text) {
         return with_places(text, before, after);
@@ -164,8 +164,8 @@ Status recommend(const Options& options, const site::Topology& topology,
     } else {
         print(topology, advice);
         if (balanced || !how.apply) {
-            fmt::print("{}\n",
-                       balanced ? "No move is both safe and worthwhile." : "Add --apply to do it.");
+            fmt::print("{}\n", balanced ? "No move is both safe and worthwhile."
+                                        : "Add --apply to perform these moves.");
         }
     }
     return how.apply && !balanced ? write_places(options, topology, advice.plan.after) : Status();

@@ -80,7 +80,7 @@ LoadedTopology load(const Options& options) {
         return {{},
                 report(options,
                        {ErrorKind::invalid_config,
-                        fmt::format("{} is no usable topology", options.topology)},
+                        fmt::format("{} is not a valid topology", options.topology)},
                        Exit::findings, {{"findings", to_json(loaded->findings)}})};
     }
     return {std::move(loaded->topology), Exit::fine};

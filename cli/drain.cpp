@@ -16,7 +16,7 @@ namespace {
 
 void print_left(const std::vector<std::string>& nodes, bool away) {
     for (const std::string& node : nodes) {
-        fmt::print("{} was put into standby by somebody else, and stays there{}\n", node,
+        fmt::print("{} was not put into standby by twinsite, and remains in standby{}\n", node,
                    away ? "" : fmt::format("; to end it: crm_standby --node {} --delete", node));
     }
 }
@@ -89,10 +89,10 @@ Exit run_drain(const Options& options, const DrainOptions& drain) {
         *nodes, [&](const auto& name) { return loaded.topology->node(name)->remote; });
     if (done == Exit::fine && drain.away && drain.consent.yes && any_remote) {
         if (const auto ended = disconnect(*loaded.topology, *nodes); !ended) {
-            return report(
-                options,
-                ended.error().in("still connected, and fenced if it goes down; run it again"),
-                Exit::cluster);
+            return report(options,
+                          ended.error().in("the node is still connected and would be fenced if it "
+                                           "shut down; run the command again"),
+                          Exit::cluster);
         }
     }
     return done == Exit::fine && !drain.away && !change->left.empty() ? Exit::findings : done;

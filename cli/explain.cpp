@@ -32,23 +32,22 @@ void print_list(bool colour) {
 std::string_view heading(site::FindingSource source) {
     switch (source) {
     case site::FindingSource::file:
-        return "About the topology file: `twinsite check`";
+        return "Topology findings: `twinsite check`";
     case site::FindingSource::cluster:
-        return "About a running cluster: `twinsite check --live`, `twinsite status`";
+        return "Cluster findings: `twinsite check --live`, `twinsite status`";
     case site::FindingSource::imported:
-        return "About an import: `twinsite import`";
+        return "Import findings: `twinsite import`";
     }
     return {};
 }
 
 void print_page() {
     constexpr std::size_t page = 100;
-    fmt::print(
-        "# Findings\n\n{}\n",
-        wrapped("`twinsite check` prints for each finding its severity, where it is, what is "
-                "wrong, its code in brackets, and what to do. `twinsite explain CODE` shows "
-                "what stands here. Codes are stable: some are added, none is renamed.",
-                page));
+    fmt::print("# Findings\n\n{}\n",
+               wrapped("`twinsite check` prints each finding with its severity, location, code (in "
+                       "brackets) and remedy. `twinsite explain CODE` prints an entry of this "
+                       "page. Codes are never renamed.",
+                       page));
     for (const auto source :
          {site::FindingSource::file, site::FindingSource::cluster, site::FindingSource::imported}) {
         fmt::print("\n## {}\n", heading(source));
@@ -56,7 +55,7 @@ void print_page() {
             if (kind.source == source) {
                 fmt::print("\n### {}\n\n{}\n\n{}\n", kind.code,
                            wrapped(fmt::format("**{}.** {}", kind.title, kind.cause), page),
-                           wrapped(fmt::format("*What to do:* {}", kind.remedy), page));
+                           wrapped(fmt::format("*Fix:* {}", kind.remedy), page));
             }
         }
     }

@@ -26,7 +26,8 @@ namespace {
 /// "; last contact with the promoted copy at TIME": known only where the copy is.
 std::string since(const site::Takeover& takeover) {
     if (takeover.node != own_name()) {
-        return fmt::format("; run this command on {} to see since when", takeover.node);
+        return fmt::format("; run this command on {} to see the time of the last contact",
+                           takeover.node);
     }
     const auto record = mirror::read_record(mirror::run_folder, takeover.lun);
     if (record && !record->contacts.empty()) {
@@ -39,7 +40,7 @@ std::string since(const site::Takeover& takeover) {
     }
     const auto contact = mirror::read_contact(mirror::run_folder, takeover.lun);
     if (!contact) {
-        return "; since when is not known here";
+        return "; the time of the last contact is unknown on this node";
     }
     return fmt::format("; its last contact with the other copy, then {}, was at {}",
                        mirror::to_string(contact->peer), local_time(contact->at));
@@ -81,21 +82,20 @@ void print(const site::GoLive& plan, const site::Topology& topology) {
             fmt::print("  {}: off at {}?\n", name, site::outlets_of(*node));
         }
     }
-    fmt::print("If one of them lives, its LUNs will be written on both sides and data WILL be "
-               "lost.\n");
+    fmt::print("If any of them is still running, its LUNs will be written on both sides and data "
+               "WILL be lost.\n");
     const std::string votes =
-        fmt::format("go on with {} of {} vote(s) and ", plan.votes, plan.expected_votes);
-    fmt::print("The others then {}take over{}\n", plan.lacks_quorum ? votes : "",
+        fmt::format("continue with {} of {} vote(s) and ", plan.votes, plan.expected_votes);
+    fmt::print("The surviving nodes then {}take over{}\n", plan.lacks_quorum ? votes : "",
                takes_over.empty() ? " no LUN" : ":");
     for (const std::string& lun : takes_over) {
         fmt::print("  {}\n", lun);
     }
     if (!plan.left_out.empty()) {
-        fmt::print("Left as they are, because --lun does not name them: {}\n",
-                   join(plan.left_out, ", "));
+        fmt::print("Skipped, because --lun does not name them: {}\n", join(plan.left_out, ", "));
     }
     if (!plan.stays_down.empty()) {
-        fmt::print("These stay down, because no living node has a copy of them: {}\n",
+        fmt::print("These stay down, because no surviving node has a copy of them: {}\n",
                    join(plan.stays_down, ", "));
     }
 }
@@ -115,8 +115,8 @@ public:
     [[nodiscard]] Exit stop(const Error& why, Json document) const {
         return report(
             options_,
-            {why.kind, fmt::format("{}. Done before that: {}. Run the same command again when the "
-                                   "cause is gone: it repeats what was done without harm",
+            {why.kind, fmt::format("{}. Completed steps: {}. Fix the cause and run the same "
+                                   "command again; the steps are safe to repeat",
                                    why.message, done_.empty() ? "nothing" : join(done_, "; "))},
             Exit::cluster, std::move(document));
     }
@@ -189,7 +189,7 @@ Status carry_out(const site::Topology& topology, const site::GoLive& plan, Steps
         }
         const auto told = runner.run_ok({{"stonith_admin", "--confirm", node}, {}, {}}, deadline);
         if (!told) {
-            return fail(told.error().in("the fencer was not told of " + node));
+            return fail(told.error().in("could not confirm the fencing of " + node));
         }
         steps.add(fmt::format("{} is confirmed as dead", node));
     }
@@ -241,10 +241,10 @@ Exit run_go_live(const Options& options, const GoLiveOptions& go_live) {
         print(*plan, *loaded.topology);
     }
     if (!go_live.yes) {
-        return report(
-            options,
-            {ErrorKind::conflict, "nothing was done; look whether they have power, then add --yes"},
-            Exit::findings, std::move(document));
+        return report(options,
+                      {ErrorKind::conflict,
+                       "nothing was done; verify that they are powered off, then add --yes"},
+                      Exit::findings, std::move(document));
     }
     document["applied"] = nullptr; // neither true nor false until its end
     Steps steps(options);
@@ -255,8 +255,8 @@ Exit run_go_live(const Options& options, const GoLiveOptions& go_live) {
     if (options.json) {
         print_json(document);
     } else {
-        fmt::print("Done. \"twinsite status\" says what still waits. When the others return, start "
-                   "them one after the other.\n");
+        fmt::print("Done. \"twinsite status\" shows what is still pending. When the failed nodes "
+                   "are repaired, start them one at a time.\n");
     }
     return Exit::fine;
 }

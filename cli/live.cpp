@@ -101,7 +101,8 @@ site::Arbiter arbiter_state() {
         return arbiter_in(Json::parse(reply->reason));
     } catch (const Json::exception&) {
         return {.answers = false,
-                .reason = "its answer cannot be read; after an upgrade, restart twinsite-arbiter"};
+                .reason =
+                    "its response cannot be parsed; after an upgrade, restart twinsite-arbiter"};
     }
 }
 
@@ -123,8 +124,8 @@ wait_for_migrations(cluster::Configuration& live,
         const std::string who = site::to_text(migrating.front());
         if (deadline.passed(clock)) {
             return fail(ErrorKind::conflict,
-                        fmt::format("{} has not come to its end; nothing was changed. See "
-                                    "\"crm_mon -1\" for what holds it.",
+                        fmt::format("{} has not finished; nothing was changed. Run \"crm_mon -1\" "
+                                    "to find the cause.",
                                     who));
         }
         if (who != told) {
@@ -142,8 +143,8 @@ Status wait_until_settled(cluster::Configuration& live, Milliseconds timeout,
     for (;;) {
         const auto next = still_to_do(live, clock, before);
         if (!next) {
-            return fail(next.error().in(
-                "the change is made, but whether the cluster has carried it out is not known"));
+            return fail(next.error().in("the configuration was changed, but it is unknown whether "
+                                        "the cluster has completed the change"));
         }
         if (!live.acts() || next->empty()) {
             return {};
@@ -151,8 +152,8 @@ Status wait_until_settled(cluster::Configuration& live, Milliseconds timeout,
         if (deadline.passed(clock)) {
             return fail(
                 ErrorKind::timeout,
-                fmt::format("the change is made, but after {} s the cluster has still to "
-                            "do: {}",
+                fmt::format("the configuration was changed, but after {} s these actions are still "
+                            "pending: {}",
                             std::chrono::duration_cast<std::chrono::seconds>(timeout).count(),
                             *next));
         }
@@ -190,8 +191,8 @@ Result<site::Xml> wait_until_stopped(cluster::Configuration& live, const site::R
         if (deadline.passed(clock)) {
             return fail(ErrorKind::timeout,
                         fmt::format("{} has not stopped within {} s; it has target-role=Stopped "
-                                    "and is still configured. See \"crm_mon -1\" for what holds "
-                                    "it, then give the same command again.",
+                                    "and is still configured. Run \"crm_mon -1\" to find the "
+                                    "cause, then run the same command again.",
                                     running,
                                     std::chrono::floor<std::chrono::seconds>(timeout).count()));
         }
@@ -219,12 +220,13 @@ Result<site::Xml> stop_what_goes(cluster::Configuration& live, const site::Xml& 
     }
     if (site::after_maintenance(before)) {
         if (!consent.allow_restarts) {
-            return fail(ErrorKind::conflict,
-                        fmt::format("{} would be removed while running, and in maintenance mode "
-                                    "nothing is stopped; nothing was changed. Add "
-                                    "--allow-restarts to leave it running as nobody's, and give "
-                                    "\"crm_resource --refresh\" before maintenance mode ends.",
-                                    named(removal)));
+            return fail(
+                ErrorKind::conflict,
+                fmt::format(
+                    "{} would be removed while running, because nothing is stopped in maintenance "
+                    "mode; nothing was changed. Add --allow-restarts to leave it running "
+                    "unmanaged, and run \"crm_resource --refresh\" before maintenance mode ends.",
+                    named(removal)));
         }
         return before;
     }
@@ -244,8 +246,8 @@ Result<site::Xml> stop_what_goes(cluster::Configuration& live, const site::Xml& 
     const site::Xml* theirs = now->child("configuration");
     if (theirs == nullptr || ours == nullptr || *ours != *theirs) {
         return fail(ErrorKind::conflict,
-                    fmt::format("the configuration was changed by somebody else while {} stopped; "
-                                "nothing else was changed. Give the same command again.",
+                    fmt::format("another client changed the configuration while {} was stopping; "
+                                "nothing else was changed. Run the same command again.",
                                 named(removal)));
     }
     return now;

@@ -116,7 +116,7 @@ void read_writes(site::Reading& reading, const site::Topology& topology) {
 Status sample_load(const site::Topology& topology) {
     const site::Node* node = topology.node(own_name());
     if (node == nullptr) {
-        return fail(ErrorKind::conflict, own_name() + " is no node of the topology");
+        return fail(ErrorKind::conflict, own_name() + " is not a node of the topology");
     }
     TRY(make_state_folder(ring_folder));
     const auto lock = TRY(try_lock_file(fmt::format("{}.lock", last_reading)));

@@ -61,8 +61,8 @@ Status write_homes(const std::string& file, const site::HomeChange& change) {
             return edit.empty() ? Status{} : rewrite_file(file, edit.after);
         })
         .map_error([](const Error& error) {
-            return error.in("the cluster has the new home, but the topology file has not; run the "
-                            "same command again, or change \"home\" there by hand");
+            return error.in("the home site was changed in the cluster, but not in the topology "
+                            "file; run the same command again, or edit \"home\" manually");
         });
 }
 
@@ -103,7 +103,7 @@ public:
                 return stop(written.error(), Exit::findings);
             }
             document_["file_changed"] = true;
-            say(fmt::format("{} is changed too; \"twinsite sync\" brings it to the other nodes",
+            say(fmt::format("{} was updated; \"twinsite sync\" copies it to the other nodes",
                             options_.topology));
         }
         if (in_cluster_) {
@@ -137,7 +137,7 @@ private:
             print_prediction(prediction_);
         }
         if (in_file_ && !in_cluster_) {
-            say(fmt::format("The cluster has the new home already; {} would be changed.",
+            say(fmt::format("The cluster already has the new home site; {} would be changed.",
                             options_.topology));
         }
     }

@@ -145,8 +145,8 @@ void print_maintenance(const std::vector<site::Movement>& movements) {
         fmt::print("  {}\n", site::to_text(movement));
     }
     if (!movements.empty()) {
-        fmt::print("That is from what it remembers; \"crm_resource --refresh\" lets it look again "
-                   "after resources were removed or taken over.\n");
+        fmt::print("This is based on the recorded resource state. After removing or adopting "
+                   "resources, run \"crm_resource --refresh\" to probe them again.\n");
     }
 }
 
@@ -187,10 +187,10 @@ namespace {
 
 Error would_interrupt(std::size_t count) {
     return {ErrorKind::conflict,
-            fmt::format("{} running resource(s) would be stopped or restarted, or nodes fenced "
-                        "(INTERRUPTED in the plan); nothing was changed. Add --allow-restarts if "
-                        "that is meant.",
-                        count)};
+            fmt::format(
+                "{} running resource(s) would be stopped or restarted, or nodes fenced "
+                "(INTERRUPTED in the plan); nothing was changed. Add --allow-restarts to proceed.",
+                count)};
 }
 
 /// VMs may have migrated since PREDICTION was made: what would the change interrupt now?
@@ -224,7 +224,7 @@ Status permitted(const Prediction& prediction, const Consent& consent) {
         return fail(would_interrupt(count));
     }
     return consent.yes ? Status{}
-                       : fail(ErrorKind::conflict, "nothing was changed; add --yes to do it");
+                       : fail(ErrorKind::conflict, "nothing was changed; add --yes to proceed");
 }
 
 Status make_change(const Options& options, cluster::Configuration& live,

@@ -71,7 +71,7 @@ Result<site::PacemakerVersion> version_of(std::string_view text) {
     }
     if (parts.empty() || parts.size() > version.size()) {
         return fail(ErrorKind::invalid_config,
-                    fmt::format("\"{}\" is no version of Pacemaker", printable(text)));
+                    fmt::format("\"{}\" is not a Pacemaker version", printable(text)));
     }
     return version;
 }

@@ -118,7 +118,7 @@ void print_resolution(const Options& options, const site::Resolution& resolution
         fmt::print("    {}\n", side);
     }
     for (const std::string& loss : resolution.losses) {
-        fmt::print("    {}{}\n", resolution.losses.size() > 1 ? "" : "lost by it: ", loss);
+        fmt::print("    {}{}\n", resolution.losses.size() > 1 ? "" : "data lost: ", loss);
     }
     for (const auto& command : resolution.commands) {
         fmt::print("    {}\n", join(command, " "));

@@ -226,7 +226,7 @@ Exit show(const Options& options, const StatusOptions& how, const site::Topology
 Exit run_status(const Options& options, const StatusOptions& how) {
     const auto loaded = load(options);
     if (!loaded.topology) {
-        withdraw(how, "its topology file cannot be used, and \"twinsite check\" says why");
+        withdraw(how, "its topology file is invalid; run \"twinsite check\" for details");
         return loaded.exit;
     }
     if (!how.watch) {

@@ -74,12 +74,11 @@ Status check_added_vm(const site::Topology& topology, const site::Vm& vm) {
         return wrong(fmt::format("--add-vm needs home=SITE, one of: {}", join(sites, ", ")));
     }
     if (vm.memory_mib == 0) {
-        return wrong("--add-vm needs memory_mib=N, what the VM is to get");
+        return wrong("--add-vm needs memory_mib=N, the memory of the VM");
     }
     if (std::any_of(topology.vms.begin(), topology.vms.end(),
                     [&](const site::Vm& each) { return each.name == vm.name; })) {
-        return wrong(fmt::format("--add-vm: there is a VM \"{}\" already; give the new one another "
-                                 "name=NAME",
+        return wrong(fmt::format("--add-vm: the VM \"{}\" already exists; choose another name=NAME",
                                  printable(vm.name)));
     }
     return check_luns(topology, vm);
@@ -100,7 +99,8 @@ Status add_vm(site::Topology& topology, const std::string& text) {
         const auto lun = std::find_if(topology.luns.begin(), topology.luns.end(),
                                       [&](const site::Lun& each) { return each.home == vm.home; });
         if (lun == topology.luns.end()) {
-            return wrong(fmt::format("--add-vm needs lun=NAME: no LUN is at home in {}", vm.home));
+            return wrong(
+                fmt::format("--add-vm needs lun=NAME: no LUN has the home site {}", vm.home));
         }
         vm.luns.push_back(lun->name);
     }
@@ -111,7 +111,7 @@ Status add_vm(site::Topology& topology, const std::string& text) {
 // "whatif --live": Pacemaker's own answer, from the cluster's present state.
 
 constexpr const char* go_live_hint =
-    "Nothing more is taken over without an operator's \"twinsite go-live\".\n";
+    "Any further failover requires an operator to run \"twinsite go-live\".\n";
 
 /// FAILURE for Pacemaker, as one of the living nodes sees it.
 cluster::Event event_of(const site::Topology& topology, const site::Failure& failure) {
@@ -181,7 +181,7 @@ Exit whatif_live(const Options& options, const site::Topology& topology,
                     {"quorum_lost", event.quorum_lost},
                     {"needs_go_live", needs_go_live}});
     } else {
-        fmt::print("Pacemaker, from the cluster's present state{}, would:\n",
+        fmt::print("Pacemaker, from the current cluster state{}, would:\n",
                    failure.link ? fmt::format(" and seen from {}", topology.sites.front()) : "");
         for (const auto& movement : *movements) {
             fmt::print("  {}\n", site::to_text(movement));
@@ -190,14 +190,14 @@ Exit whatif_live(const Options& options, const site::Topology& topology,
             fmt::print("  do nothing\n");
         }
         if (!down.empty()) {
-            fmt::print("These VMs would run nowhere: {}\n", join(down, ", "));
+            fmt::print("These VMs would be stopped: {}\n", join(down, ", "));
         }
         if (!waiting.empty()) {
-            fmt::print("These VMs would run, and wait for a LUN that nobody serves: {}\n",
+            fmt::print("These VMs would run, but wait for an unavailable LUN: {}\n",
                        join(waiting, ", "));
         }
         if (event.quorum_lost) {
-            fmt::print("These nodes have no quorum then.\n");
+            fmt::print("These nodes would have no quorum.\n");
         }
         if (needs_go_live) {
             fmt::print(go_live_hint);
@@ -259,7 +259,7 @@ Tone tone_of(site::VmFate fate) {
 
 std::string where_it_runs(const site::VmOutcome& vm) {
     if (vm.to.empty()) {
-        return vm.from.empty() ? "ran nowhere" : fmt::format("was on {}", vm.from);
+        return vm.from.empty() ? "was stopped" : fmt::format("was on {}", vm.from);
     }
     return vm.from == vm.to ? vm.to : fmt::format("{} -> {}", vm.from, vm.to);
 }
@@ -299,20 +299,19 @@ double seconds(std::int64_t milliseconds) {
 
 /// What the outcome takes until it is there.
 void print_times(const site::Times& times, bool cut, bool remote_nodes) {
-    fmt::print("A lost host is noticed after {:.1f} s (token {:.1f} s, consensus {:.1f} s).\n",
+    fmt::print("A host failure is detected after {:.1f} s (token {:.1f} s, consensus {:.1f} s).\n",
                seconds(times.noticed_ms()), seconds(times.token_ms), seconds(times.consensus_ms));
     if (remote_nodes) {
-        fmt::print("A lost remote node is noticed after {} s at most.\n",
+        fmt::print("A remote node failure is detected within {} s.\n",
                    site::remote_interval_s + times.remote_timeout_s());
     }
     if (!cut) {
         return;
     }
-    fmt::print("Where VMs go on, their writes pause for about {:.1f} s.\n",
+    fmt::print("On VMs that keep running, writes pause for about {:.1f} s.\n",
                seconds(times.pause_ms()));
     if (times.ended_ms() > 0) {
-        fmt::print("The side without the quorum has ended itself {} s after the cut at the "
-                   "latest.\n",
+        fmt::print("The side without quorum self-fences within {} s of the network partition.\n",
                    times.watchdog_timeout_seconds());
     }
 }
@@ -343,8 +342,7 @@ Exit run_whatif(const Options& options, const WhatIfOptions& whatif) {
         return report(
             options,
             {ErrorKind::invalid_config,
-             "--add-vm cannot be used with --live: the cluster does not have that VM; try "
-             "it on the file, without --live"},
+             "--add-vm cannot be used with --live, because the cluster does not have that VM"},
             Exit::usage);
     }
     for (const std::string& vm : whatif.add_vms) {
@@ -359,8 +357,8 @@ Exit run_whatif(const Options& options, const WhatIfOptions& whatif) {
     if (whatif.live && !failure->unpowered.empty()) {
         return report(options,
                       {ErrorKind::invalid_config,
-                       "power:NAME cannot be used with --live: Pacemaker's scheduler takes every "
-                       "fencing for a success; try it without --live"},
+                       "power:NAME cannot be used with --live: Pacemaker's scheduler assumes that "
+                       "fencing always succeeds; try it without --live"},
                       Exit::usage);
     }
     if (whatif.live) {

@@ -32,7 +32,7 @@ Result<xml::Document> parse(std::string_view text) {
     xmlSetStructuredErrorFunc(nullptr, [](void* /*context*/, auto* /*error*/) {});
     auto document = xml::parse(text, text.size());
     if (!document) {
-        return fail(document.error().in("this is no well-formed XML"));
+        return fail(document.error().in("the input is not well-formed XML"));
     }
     return document;
 }
@@ -148,7 +148,7 @@ public:
             if (!same_version(before, *now)) {
                 return fail(ErrorKind::conflict,
                             "the cluster's configuration changed in the meantime; nothing was "
-                            "changed, look at the plan again");
+                            "changed, review the plan again");
             }
             done = replace(*now, after);
             if (done || done.error().kind != ErrorKind::conflict) {
@@ -178,7 +178,7 @@ private:
         const site::Xml* wanted = after.child("configuration");
         site::Xml* mine = target.child("configuration");
         if (wanted == nullptr || mine == nullptr) {
-            return fail(ErrorKind::internal, "a CIB without configuration");
+            return fail(ErrorKind::internal, "the CIB has no configuration section");
         }
         *mine = *wanted;
         const auto document = TRY(to_document(target));
@@ -187,7 +187,7 @@ private:
         if (code >= 0) {
             return {};
         }
-        Error error = from_pacemaker(code, "the cluster did not take the change");
+        Error error = from_pacemaker(code, "the cluster rejected the change");
         switch (error.kind) {
         case ErrorKind::conflict:
         case ErrorKind::invalid_config:
@@ -196,8 +196,8 @@ private:
         default:
             // It may have taken it and died before it could say so.
             return fail(ErrorKind::timeout,
-                        fmt::format("the cluster did not say whether it took the change: {}; look "
-                                    "at the plan when it answers again",
+                        fmt::format("the cluster did not confirm the change: {}; run \"twinsite "
+                                    "plan\" when it is reachable again",
                                     pcmk_strerror(code)));
         }
     }
@@ -213,7 +213,7 @@ Result<site::Xml> parse_xml(std::string_view text) {
 Result<site::Xml> parse_cib(std::string_view text) {
     auto xml = parse_xml(text);
     if (xml && xml->name != "cib") {
-        return fail(ErrorKind::invalid_config, "this XML is no CIB");
+        return fail(ErrorKind::invalid_config, "the XML document is not a CIB");
     }
     return xml;
 }
@@ -226,14 +226,14 @@ Result<std::unique_ptr<Configuration>> open_configuration() {
     static_cast<void>(schemas_loaded);
     cib_t* raw = cib_new();
     if (raw == nullptr) {
-        return fail(ErrorKind::internal, "libcib gave no connection");
+        return fail(ErrorKind::internal, "could not create a CIB connection");
     }
     raw->call_timeout = answer_within_s;
     const int code = raw->cmds->signon(raw, "twinsite", cib_command);
     Session session(raw);
     if (code < 0) {
-        return fail(
-            from_pacemaker(code, "no cluster answers on this node (is Pacemaker running?)"));
+        return fail(from_pacemaker(
+            code, "cannot connect to the cluster on this node (is Pacemaker running?)"));
     }
     return std::make_unique<LiveConfiguration>(std::move(session));
 }

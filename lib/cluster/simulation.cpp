@@ -31,7 +31,7 @@ using site::Xml;
 Result<site::Xml> parse_answer(std::string_view text) {
     auto root = parse_xml(text);
     if (!root) {
-        return fail(ErrorKind::protocol, "crm_simulate gave no XML");
+        return fail(ErrorKind::protocol, "crm_simulate did not return XML");
     }
     const site::Xml* status = root->child("status");
     if (status == nullptr || status->get("code") != "0") {
@@ -221,7 +221,7 @@ Result<site::ClusterState> state_of(const Xml& cib, const Xml& answer) {
     const Xml* status = answer.child("cluster_status");
     const Xml* nodes = status == nullptr ? nullptr : status->child("nodes");
     if (nodes == nullptr) {
-        return fail(ErrorKind::protocol, "crm_simulate says nothing of the cluster's nodes");
+        return fail(ErrorKind::protocol, "crm_simulate did not report the cluster's nodes");
     }
     site::ClusterState state;
     state.quorate = cib.get("have-quorum") == "1";

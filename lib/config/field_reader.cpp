@@ -57,7 +57,7 @@ void FieldReader::value(std::string_view key, site::Sites sites, const site::Fie
     if (sites.names.size() != 2) {
         findings_.add("schema-invalid", object_.at(key),
                       fmt::format("two sites are needed, not {}", sites.names.size()),
-                      "Name exactly two sites; a third vote is the \"witness\".");
+                      "Define exactly two sites; configure a third vote under \"witness\".");
     }
 }
 
@@ -70,7 +70,7 @@ void FieldReader::value(std::string_view key, site::Roles roles, const site::Fie
             roles.node.compute = true;
         } else {
             findings_.add("schema-invalid", below(object_.at(key), i),
-                          fmt::format("\"{}\" is no role", words[i]),
+                          fmt::format("\"{}\" is not a valid role", words[i]),
                           "Use \"storage\", \"compute\" or both.");
         }
     }
@@ -94,7 +94,7 @@ void FieldReader::list(std::string_view key, site::PowerOf of, const site::Field
         if (i > 0) {
             findings_.add("schema-invalid", path,
                           "a node has one BMC, which is tried before its outlets",
-                          "Write it first in the list, and no second one.");
+                          "List a single BMC, as the first entry.");
         }
         FieldReader(json, path, findings_).read(of.node.bmc.emplace());
     }
@@ -110,7 +110,7 @@ void FieldReader::value(std::string_view key, site::Disks disks, const site::Fie
         if (disk.kind != JsonKind::string) {
             findings_.add("schema-invalid", where,
                           fmt::format("a device path is needed here, not {}", describe(disk.kind)),
-                          "Write the path of the backing device.");
+                          "Specify the path of the backing device.");
             continue;
         }
         require(findings_, where, disk.text.empty() ? "-" : disk.text, site::Form::path);
@@ -119,7 +119,7 @@ void FieldReader::value(std::string_view key, site::Disks disks, const site::Fie
     if (nodes->items.size() < 2 || nodes->items.size() > 3) {
         findings_.add("schema-invalid", object_.at(key),
                       fmt::format("a mirror has two or three nodes, not {}", nodes->items.size()),
-                      "Name one storage node of each site.");
+                      "Specify one storage node in each site.");
     }
 }
 
@@ -132,7 +132,7 @@ void FieldReader::value(std::string_view key, site::Paths paths, const site::Fie
         findings_.add("schema-invalid", object_.at(key),
                       fmt::format("a mirror has {} to {} paths, not {}", field.low, field.high,
                                   list->items.size()),
-                      "Write one for each network, or leave \"paths\" out.");
+                      "Specify one path per network, or omit \"paths\".");
     }
     for (std::size_t i = 0; i < list->items.size(); ++i) {
         const Json& json = list->items[i];

@@ -11,7 +11,7 @@
 namespace twinsite::config {
 namespace {
 
-constexpr const char* use_nine = "Write \"drbd\": \"9\" once the mirror's nodes run it.";
+constexpr const char* use_nine = "Set \"drbd\": \"9\" once the mirror's nodes run it.";
 
 std::string in_mirror(const site::Lun& lun, std::string_view key) {
     return below(below(below("/luns", lun.name), "mirror"), key);
@@ -29,9 +29,9 @@ void check_third_member(const site::Topology& topology, const site::Lun& lun, Fi
         refuse("needs DRBD 9", use_nine);
     }
     if (lun.has_replica_on(lun.mirror.tiebreaker)) {
-        refuse("is a node without a copy", "Name a third node.");
+        refuse("must be a node without a copy", "Specify a third node.");
     } else if (diskless && lun.replicas().size() > 2) {
-        refuse("has no tie to break between three copies", "Leave it out.");
+        refuse("cannot be combined with three copies", "Remove it.");
     }
     if (lun.converged()) {
         refuse("is not supported for a LUN that is promoted in both sites",
@@ -54,9 +54,10 @@ void check_order(const site::Lun& lun, Findings& findings) {
             std::equal(first.begin(), first.end(), volume.replicas.begin(), volume.replicas.end(),
                        [](const auto& one, const auto& other) { return one.node == other.node; });
         if (!same && first.size() > 2) {
-            findings.add("schema-invalid", below(lun.place_of(volume), "nodes"),
-                         "with three copies, all volumes name the same nodes in the same order",
-                         fmt::format("Write them as {} does.", lun.volumes.front().name));
+            findings.add(
+                "schema-invalid", below(lun.place_of(volume), "nodes"),
+                "with three copies, all volumes must list the same nodes in the same order",
+                fmt::format("List them as in {}.", lun.volumes.front().name));
         }
     }
 }

@@ -54,7 +54,7 @@ ObjectReader::ObjectReader(const Json& json, std::string path, Findings& finding
     if (json.kind != JsonKind::object) {
         findings_.add("schema-invalid", path_,
                       fmt::format("an object is needed here, not {}", describe(json.kind)),
-                      "See docs/admin/topology.md for what belongs here.");
+                      "See twinsite-topology(5) for the valid keys.");
     }
 }
 
@@ -81,7 +81,7 @@ bool ObjectReader::has(std::string_view key, JsonKind kind) const {
 void ObjectReader::wrong_kind(std::string_view key, std::string_view wanted, const Json& found) {
     findings_.add("schema-invalid", at(key),
                   fmt::format("{} is needed here, not {}", wanted, describe(found.kind)),
-                  fmt::format("Write {} for \"{}\".", wanted, printable(key)));
+                  fmt::format("Specify {} for \"{}\".", wanted, printable(key)));
 }
 
 void ObjectReader::need(std::string_view key, std::string_view text) {
@@ -128,7 +128,8 @@ std::string ObjectReader::one_of(std::string_view key, const std::vector<std::st
     if (std::find(allowed.begin(), allowed.end(), text) != allowed.end()) {
         return text;
     }
-    const std::vector<std::string> words(allowed.begin(), allowed.end());
+    std::vector<std::string> words(allowed.begin(), allowed.end());
+    std::erase(words, "");
     const std::string near = nearest(text, words);
     findings_.add("schema-invalid", at(key),
                   fmt::format("\"{}\" is not one of: {}", printable(text), join(words, ", ")),
@@ -150,7 +151,7 @@ std::int64_t ObjectReader::integer(std::string_view key, std::int64_t low, std::
     if (found->integer < low || found->integer > high) {
         findings_.add("schema-invalid", at(key),
                       fmt::format("{} is not between {} and {}", found->integer, low, high),
-                      fmt::format("Write a number from {} to {}.", low, high));
+                      fmt::format("Specify a number from {} to {}.", low, high));
         return fallback;
     }
     return found->integer;
@@ -191,12 +192,12 @@ std::vector<std::string> ObjectReader::strings(std::string_view key) {
                                       item.text.empty() && item.kind == JsonKind::string
                                           ? "an empty one"
                                           : describe(item.kind)),
-                          "Write a string.");
+                          "Specify a string.");
             continue;
         }
         if (has_control_characters(item.text) || item.text.size() > longest_text) {
             findings_.add("schema-invalid", below(at(key), i),
-                          "control characters and very long texts are not allowed",
+                          "control characters and very long strings are not allowed",
                           "Correct the text.");
             continue;
         }
@@ -236,8 +237,8 @@ void ObjectReader::finish() {
                       near.empty() ? fmt::format("unknown key \"{}\"", printable(key))
                                    : fmt::format("unknown key \"{}\"; did you mean \"{}\"?",
                                                  printable(key), near),
-                      near.empty() ? fmt::format("Remove it; known here: {}.", join(known_, ", "))
-                                   : fmt::format("Write \"{}\", or remove it.", near));
+                      near.empty() ? fmt::format("Remove it. Valid keys: {}.", join(known_, ", "))
+                                   : fmt::format("Rename it to \"{}\", or remove it.", near));
     }
 }
 

@@ -30,7 +30,7 @@ public:
             return;
         }
         findings_.add("unknown-reference", where, no_such(what_, name, list_),
-                      fmt::format("Name an existing {}, or add this one.", what_));
+                      fmt::format("Specify an existing {}, or add this one.", what_));
     }
 
 private:
@@ -118,10 +118,9 @@ void find_cycle(const site::Topology& topology, Findings& findings) {
         names.push_back(topology.vms[vm].name);
     }
     names.push_back(names.front());
-    findings.add(
-        "schema-invalid", below(below("/vms", names.front()), "after"),
-        fmt::format("these VMs wait for each other in a circle: {}", join(names, " after ")),
-        "Remove one \"after\" of the circle.");
+    findings.add("schema-invalid", below(below("/vms", names.front()), "after"),
+                 fmt::format("these VMs have a circular start order: {}", join(names, " after ")),
+                 "Remove one \"after\" entry to break the cycle.");
 }
 
 } // namespace
@@ -169,14 +168,15 @@ void check_references(const site::Topology& topology, Findings& findings) {
             const site::Node* node = topology.node(replica.node);
             if (node != nullptr && !node->storage) {
                 findings.add("schema-invalid", where,
-                             fmt::format("{} has not the role storage", replica.node),
+                             fmt::format("{} does not have the storage role", replica.node),
                              "Give the node the role \"storage\", or name another node.");
             }
             if (node != nullptr && lun.converged() && !node->compute) {
-                findings.add("schema-invalid", where,
-                             fmt::format("{} has no iSCSI target, and {} has not the role compute",
-                                         lun.name, replica.node),
-                             "Give the node the role \"compute\", or the LUN a target.");
+                findings.add(
+                    "schema-invalid", where,
+                    fmt::format("{} has no iSCSI target, and {} does not have the compute role",
+                                lun.name, replica.node),
+                    "Give the node the role \"compute\", or the LUN a target.");
             }
         }
     }
@@ -195,8 +195,8 @@ void check_references(const site::Topology& topology, Findings& findings) {
         const site::Node* host = topology.node(vm.host);
         if (host != nullptr && (!host->compute || host->site != vm.home)) {
             findings.add("schema-invalid", below(path, "host"),
-                         fmt::format("{} is no compute node of {}", vm.host, vm.home),
-                         "Name a compute node of the VM's home, or leave \"host\" out.");
+                         fmt::format("{} is not a compute node of {}", vm.host, vm.home),
+                         "Specify a compute node in the VM's home site, or omit \"host\".");
         }
     }
     find_cycle(topology, findings);

@@ -15,8 +15,8 @@ void check_rules(ObjectReader& object, const site::Bmc& bmc, Findings& findings)
     for (const char* key : {"system", "self_signed"}) {
         if (bmc.type != "redfish" && object.has(key)) {
             findings.add("schema-invalid", object.at(key),
-                         fmt::format("\"{}\" is for a BMC that is spoken to by Redfish", key),
-                         "Remove it, or write \"type\": \"redfish\".");
+                         fmt::format("\"{}\" applies only to a Redfish BMC", key),
+                         "Remove it, or set \"type\": \"redfish\".");
         }
     }
 }
@@ -25,7 +25,7 @@ void check_rules(ObjectReader& object, const site::Outlet& outlet, Findings& fin
     // One device gets its outlets as a comma-separated list.
     if (outlet.outlet.find_first_of(",;= \t\"'") != std::string::npos) {
         findings.add("schema-invalid", object.at("outlet"),
-                     "an outlet's name must not contain blanks, commas, semicolons, '=' or quotes",
+                     "an outlet's name must not contain spaces, commas, semicolons, '=' or quotes",
                      "Use the outlet's number.");
     }
 }
@@ -34,7 +34,7 @@ void check_rules(ObjectReader& object, const site::Node& node, Findings& finding
     if (node.memory_mib > 0 && node.reserve_mib >= node.memory_mib) {
         findings.add("schema-invalid", object.at("reserve_mib"),
                      "the reserve is not smaller than the memory",
-                     "Leave memory_mib - reserve_mib for VMs.");
+                     "Set reserve_mib below memory_mib; VMs get the difference.");
     }
 }
 
@@ -59,8 +59,9 @@ void refuse_beside_volumes(const ObjectReader& object, std::string_view key, Fin
     if (object.has(key)) {
         findings.add(
             "schema-invalid", object.at(key),
-            fmt::format("\"{}\" is for a LUN of one disk, and this one has \"volumes\"", key),
-            "Write it for each volume, and remove it here.");
+            fmt::format("\"{}\" applies only to a single-disk LUN, but this LUN has \"volumes\"",
+                        key),
+            "Set it for each volume, and remove it here.");
     }
 }
 
@@ -84,7 +85,7 @@ void check_rules(ObjectReader& object, const site::TargetOf& target, Findings& f
     const bool zero = std::any_of(lun.volumes.begin(), lun.volumes.end(),
                                   [](const site::Volume& volume) { return volume.number == 0; });
     if (lun.target.implementation == "tgt" && zero) {
-        findings.add("schema-invalid", object.at("lun"), "tgt keeps LUN 0 for its controller",
+        findings.add("schema-invalid", object.at("lun"), "tgt reserves LUN 0 for its controller",
                      "Use LUN 1 or above, or \"implementation\": \"lio\".");
     }
 }
@@ -100,16 +101,17 @@ void check_volumes(const ObjectReader& object, const site::Lun& lun, Findings& f
             findings.add(
                 "schema-invalid", below(where, "number"),
                 fmt::format("another volume of {} has the number {}", lun.name, volume.number),
-                "Give each volume a number of its own; keep those that guests use.");
+                "Give each volume a unique number, without changing those that guests use.");
         }
         const bool elsewhere =
             std::any_of(volume.replicas.begin(), volume.replicas.end(),
                         [&](const site::Replica& each) { return !lun.has_replica_on(each.node); });
         if (elsewhere) {
-            findings.add("schema-invalid", below(where, "nodes"),
-                         fmt::format("{} and {} lie on different nodes, and are mirrored as one",
-                                     volume.name, lun.volumes.front().name),
-                         "Use the same two nodes, or make it a LUN of its own.");
+            findings.add(
+                "schema-invalid", below(where, "nodes"),
+                fmt::format("{} and {} are on different nodes, but belong to the same mirror",
+                            volume.name, lun.volumes.front().name),
+                "Use the same two nodes, or make it a LUN of its own.");
         }
     }
 }
@@ -118,37 +120,38 @@ void check_volumes(const ObjectReader& object, const site::Lun& lun, Findings& f
 
 void check_rules(ObjectReader& object, const site::Lun& lun, Findings& findings) {
     if (object.has("target", JsonKind::object) != object.has("address", JsonKind::object)) {
-        findings.add("schema-invalid", object.path(),
-                     "a target needs an address, and an address a target",
-                     "Name both, or neither: then VMs use the mirror's device on their own host.");
+        findings.add(
+            "schema-invalid", object.path(), "\"target\" and \"address\" must be set together",
+            "Set both, or omit both to let VMs use the mirror's device on their own host.");
     }
     if (object.has("second_address", JsonKind::object) &&
         !object.has("address", JsonKind::object)) {
         findings.add("schema-invalid", object.at("second_address"),
-                     "there is no first address beside it", "Call the only one \"address\".");
+                     "a second address requires a first address",
+                     "Use \"address\" for a single address.");
     }
     if (lun.has_named_volumes()) {
         refuse_beside_volumes(object, "size_mib", findings);
         check_volumes(object, lun, findings);
     } else if (object.has("volumes", JsonKind::object)) {
         findings.add("schema-invalid", object.at("volumes"), "a LUN needs at least one volume",
-                     "Name one, or leave \"volumes\" out: then \"mirror\" says what the disk is.");
+                     "Add a volume, or omit \"volumes\" and define the disk under \"mirror\".");
     }
 }
 
 void check_rules(ObjectReader& object, const site::Vm& vm, Findings& findings) {
     if (vm.luns.empty() && object.has("luns", JsonKind::array)) {
         findings.add("schema-invalid", object.at("luns"), "a VM needs at least one LUN",
-                     "Name the LUNs its disks are on.");
+                     "List the LUNs that hold its disks.");
     }
 }
 
 void check_rules(ObjectReader& object, const site::Policy& policy, Findings& findings) {
     if (!policy.vm_follows_lun && !policy.overflow) {
         findings.add("schema-invalid", object.at("overflow"),
-                     "\"overflow\": false needs \"vm_follows_lun\": true: it keeps a VM in the "
-                     "site of its LUN, and here VMs need not be there",
-                     "Leave out one of the two.");
+                     "\"overflow\": false needs \"vm_follows_lun\": true, because it keeps each VM "
+                     "in the site of its LUN",
+                     "Remove one of the two settings.");
     }
 }
 
@@ -168,8 +171,8 @@ bool only(std::string_view text, std::string_view extra) {
 std::string wrong_name(std::string_view text) {
     constexpr std::size_t longest = 63;
     if (text.empty() || text.size() > longest || !is_alnum(text.front()) || !only(text, "-_.")) {
-        return fmt::format("\"{}\" is no usable name: up to {} letters, digits, '-', '_' and '.', "
-                           "beginning with a letter or digit",
+        return fmt::format("\"{}\" is not a valid name: use up to {} letters, digits, '-', '_' and "
+                           "'.', beginning with a letter or digit",
                            printable(text), longest);
     }
     return {};
@@ -182,7 +185,7 @@ std::string wrong_ip(std::string_view text) {
         ::inet_pton(AF_INET6, ip.c_str(), bytes.data()) == 1) {
         return {};
     }
-    return fmt::format("\"{}\" is no IP address", printable(text));
+    return fmt::format("\"{}\" is not an IP address", printable(text));
 }
 
 std::string wrong_host(std::string_view text) {
@@ -198,7 +201,8 @@ std::string wrong_host(std::string_view text) {
 std::string wrong_absolute_path(std::string_view text) {
     if (text.empty() || text.front() != '/' ||
         text.find_first_of(" \t\"'\\;{}#") != std::string_view::npos) {
-        return fmt::format("\"{}\" is no absolute path without blanks and quotes", printable(text));
+        return fmt::format("\"{}\" is not an absolute path without spaces or quotes",
+                           printable(text));
     }
     return {};
 }
@@ -208,7 +212,7 @@ std::string wrong_iscsi_name(std::string_view text) {
     const bool prefix =
         text.starts_with("iqn.") || text.starts_with("eui.") || text.starts_with("naa.");
     if (!prefix || text.size() > longest || text.size() < 5 || !only(text, "-.:_")) {
-        return fmt::format("\"{}\" is no iSCSI name (iqn.YYYY-MM.reversed.domain:name)",
+        return fmt::format("\"{}\" is not an iSCSI name (iqn.YYYY-MM.reversed.domain:name)",
                            printable(text));
     }
     return {};
@@ -218,14 +222,14 @@ std::string wrong_drbd_device(std::string_view text) {
     constexpr std::string_view prefix = "/dev/drbd";
     constexpr std::int64_t highest_minor = 1048575;
     if (!text.starts_with(prefix) || !parse_integer(text.substr(prefix.size()), 0, highest_minor)) {
-        return fmt::format("\"{}\" is no DRBD device of the form /dev/drbdN", printable(text));
+        return fmt::format("\"{}\" is not a DRBD device of the form /dev/drbdN", printable(text));
     }
     return {};
 }
 
 std::string wrong_word(std::string_view text) {
     if (text.empty() || text.find_first_of(" \t\"'\\;{}#<>&$`|") != std::string_view::npos) {
-        return fmt::format("\"{}\" must be one word without quotes and special characters",
+        return fmt::format("\"{}\" must be one word without quotes or special characters",
                            printable(text));
     }
     return {};
@@ -238,7 +242,7 @@ std::string wrong_pool(std::string_view text) {
         return is_alnum(part.front()) && only(part, "-_.+");
     });
     if (parts.empty() || parts.size() > 2 || !named || join(parts, "/") != text) {
-        return fmt::format("\"{}\" is no volume group, and no VG/POOL", printable(text));
+        return fmt::format("\"{}\" is neither a volume group nor VG/POOL", printable(text));
     }
     return {};
 }
@@ -250,7 +254,7 @@ std::string wrong_window(std::string_view text) {
     };
     if (text.size() != 11 || text[5] != '-' || !minute(text.substr(0, 5)) ||
         !minute(text.substr(6)) || text.substr(0, 5) == text.substr(6)) {
-        return fmt::format("\"{}\" is no window of the form 22:00-05:00", printable(text));
+        return fmt::format("\"{}\" is not a time window of the form 22:00-05:00", printable(text));
     }
     return {};
 }

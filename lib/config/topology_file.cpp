@@ -22,8 +22,8 @@ void number_nodes(site::Topology& topology, Findings& findings) {
     for (const site::Node& node : topology.nodes) {
         if (node.id != 0 && !taken.insert(node.id).second) {
             findings.add("duplicate-identity", below(below("/nodes", node.name), "id"),
-                         fmt::format("another node has the id {} already", node.id),
-                         "Give each node an id of its own.");
+                         fmt::format("another node already has the id {}", node.id),
+                         "Give each node a unique id.");
         }
     }
     std::uint32_t next = 1;
@@ -79,24 +79,23 @@ void check_remote_node(const site::Topology& topology, const site::Node& node, F
     const bool breaks_ties = std::ranges::any_of(
         topology.luns, [&](const site::Lun& lun) { return lun.mirror.tiebreaker == node.name; });
     if (node.storage || breaks_ties) {
-        refuse(
-            node.storage ? "roles" : "remote",
-            "a mirror there could not count the votes that it has lost",
-            "Leave it the role \"compute\" alone, and no part in a mirror; or make it a member.");
+        refuse(node.storage ? "roles" : "remote", "a mirror there could not detect a loss of votes",
+               "Give it only the role \"compute\" and remove it from all mirrors, or make it a "
+               "cluster member.");
     }
     if (!node.watchdog.empty()) {
         refuse("watchdog", "sbd may never fire there, and its VMs would then run twice",
-               "Take \"watchdog\" out: it is dead when its outlets or its BMC say so.");
+               "Remove \"watchdog\"; a remote node is fenced through its outlets or its BMC.");
     }
     if (node.id != 0) {
-        refuse("id", "Corosync does not know it", "Take \"id\" out.");
+        refuse("id", "it has no Corosync node id", "Remove \"id\".");
     }
     if (std::isdigit(static_cast<unsigned char>(node.name.c_str()[0])) != 0) {
         refuse("remote", "its name becomes the id of a resource, which cannot begin with a digit",
                "Rename the host, or make it a member.");
     }
     if (std::ranges::count(topology.members(), node.site, &site::Node::site) == 0) {
-        refuse("remote", "no member of its site could manage it when the sites lose each other",
+        refuse("remote", "no member of its site could manage it during a network partition",
                "Make one node of each site a member.");
     }
 }

@@ -290,8 +290,8 @@ std::string last_copy_on(const Topology& topology, const ClusterState& state,
         };
         const std::string& tiebreaker = lun.lun->mirror.tiebreaker;
         if (is_drained(lun.promoted_on) && (lun.tiebreaker_missing || is_drained(tiebreaker))) {
-            return fmt::format("{} needs its tiebreaker to move: drain {} alone first, while the "
-                               "mirror runs on {}",
+            return fmt::format("{} cannot move without its tiebreaker: drain only {} first, while "
+                               "the mirror runs on {}",
                                lun.lun->name, lun.promoted_on, tiebreaker);
         }
     }
@@ -321,11 +321,12 @@ std::vector<std::string> single_copies(const Topology& topology,
                 vms.push_back(vm.name);
             }
         }
-        sentences.push_back(fmt::format(
-            "Until \"undrain\" {0} has the only copy of {1}. Should {0} fail meanwhile, {2} until "
-            "one of the two is back",
-            node, join(luns, ", "),
-            vms.empty() ? "it stands still" : fmt::format("{} stand still", join(vms, ", "))));
+        sentences.push_back(
+            fmt::format("Until \"undrain\", {0} has the only copy of {1}. If {0} fails in the "
+                        "meantime, {2} until one of the two nodes returns",
+                        node, join(luns, ", "),
+                        vms.empty() ? "I/O is suspended"
+                                    : fmt::format("I/O is suspended for {}", join(vms, ", "))));
     }
     return sentences;
 }

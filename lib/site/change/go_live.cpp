@@ -127,7 +127,7 @@ private:
         }
         if (plan_.witness_dead && quorum_ && quorum_->witness) {
             return fail(ErrorKind::conflict,
-                        "the witness gives this side its vote: it is not dead");
+                        "the witness is voting for this partition: it is not dead");
         }
         return {};
     }
@@ -152,7 +152,7 @@ private:
     [[nodiscard]] std::string unknown_site() const {
         std::string text = no_such("site", wish_.site, topology_.sites);
         if (contains(all_names(), wish_.site)) {
-            text += fmt::format(". If {0} is what is missing: \"twinsite go-live --without {0}\"",
+            text += fmt::format(". If {0} has failed, run \"twinsite go-live --without {0}\"",
                                 wish_.site);
         }
         return text;
@@ -163,9 +163,10 @@ private:
         return fmt::format(
             "{}{} is a member of this cluster: it is not dead{}", node.name,
             wish_.site.empty() || node.site == wish_.site ? "" : " of the other site",
-            gone.empty() ? ""
-                         : fmt::format(". Missing are {}: \"twinsite go-live --without {}\"",
-                                       join(gone, ", "), join(gone, ",")));
+            gone.empty()
+                ? ""
+                : fmt::format(". To continue without {}, run \"twinsite go-live --without {}\"",
+                              join(gone, ", "), join(gone, ",")));
     }
 
     /// Whoever is neither a member nor confirmed as dead may live, and must not outvote us.
@@ -182,9 +183,9 @@ private:
         if (here == 0) {
             return fail(ErrorKind::conflict,
                         wish_.site.empty()
-                            ? "no node is a member here; run this command on a living node"
+                            ? "no node is a member here; run this command on a surviving node"
                             : fmt::format("no node of {0} is a member here; run this command on a "
-                                          "living node of {0}",
+                                          "surviving node of {0}",
                                           wish_.site));
         }
         if (quorum_ && quorum_->witness) {
@@ -194,11 +195,12 @@ private:
         }
         plan_.lacks_quorum = !is_quorate();
         if (plan_.lacks_quorum && here <= others.size()) {
-            return fail(ErrorKind::conflict,
-                        fmt::format("{} vote(s) are here, and {} may still be alive with {}: bring "
-                                    "one back, or name what is dead of them as well, like "
-                                    "--without {}",
-                                    here, join(others, ", "), others.size(), join(others, ",")));
+            return fail(
+                ErrorKind::conflict,
+                fmt::format(
+                    "this partition has {} vote(s), and {} may still be alive with {}: restore one "
+                    "of them, or confirm that they have failed too, for example with --without {}",
+                    here, join(others, ", "), others.size(), join(others, ",")));
         }
         plan_.votes = static_cast<unsigned>(here);
         plan_.expected_votes = static_cast<unsigned>(here + others.size());
@@ -259,8 +261,8 @@ private:
             std::string text = missing_in(lun, *here, dead);
             if (const Names others = bans_on(cib_, lun.lun->name, here->node, false);
                 !others.empty()) {
-                text += fmt::format(". {}, which is not ours, may keep it from being promoted: "
-                                    "\"pcs constraint delete {}\"",
+                text += fmt::format(". {}, which twinsite did not create, may prevent its "
+                                    "promotion: \"pcs constraint delete {}\"",
                                     join(others, ", "), join(others, " "));
             }
             plan_.takes_over.push_back({lun.lun->name, here->node, std::move(text),
@@ -271,7 +273,7 @@ private:
     /// Whose writes may be missing in a copy that is promoted now.
     static std::string missing_in(const LunEntry& lun, const CopyEntry& copy, const Names& dead) {
         std::string text =
-            fmt::format("{} on {} ({}) lacks what {} wrote after the copies lost each other{}",
+            fmt::format("{} on {} ({}) lacks what {} wrote after replication was interrupted{}",
                         lun.lun->name, copy.node, to_string(copy.state), join(dead, " or "),
                         contains(dead, lun.promoted_on) ? "" : ", if anything");
         for (const CopyEntry& third : lun.copies) {
@@ -289,7 +291,7 @@ private:
         if (plan_.lacks_quorum || wish_.force) {
             return {};
         }
-        const std::string side = wish_.site.empty() ? "this part of the cluster" : wish_.site;
+        const std::string side = wish_.site.empty() ? "this partition" : wish_.site;
         Names unclean;
         for (const std::string& node : plan_.dead) {
             const NodeState* live = state_.node(node);
@@ -303,17 +305,18 @@ private:
             });
         if (fences) {
             return fail(ErrorKind::conflict,
-                        fmt::format("{} has quorum and fences {} by itself: wait, and look at "
-                                    "\"pcs stonith history\". When it goes on failing and you saw "
-                                    "that there is no power, add --force",
+                        fmt::format("{} has quorum and fences {} automatically: wait, and check "
+                                    "\"pcs stonith history\". If fencing keeps failing and you "
+                                    "have verified that the power is off, add --force",
                                     side, join(unclean, ", ")));
         }
         if (unclean.empty() && plan_.takes_over.empty()) {
-            return fail(ErrorKind::conflict,
-                        fmt::format("{} has quorum, the missing nodes are known to be down, and no "
-                                    "LUN waits: there is nothing to confirm. \"twinsite status\" "
-                                    "shows what does not run",
-                                    side));
+            return fail(
+                ErrorKind::conflict,
+                fmt::format(
+                    "{} has quorum, the missing nodes are known to be down, and no LUN is waiting: "
+                    "there is nothing to confirm. \"twinsite status\" shows what is not running",
+                    side));
         }
         return {};
     }

@@ -192,7 +192,7 @@ Status merge_resources(Xml& live, const Xml& wanted, const std::unordered_set<st
             if (foreign.contains(id)) {
                 return fail(ErrorKind::conflict,
                             fmt::format("the cluster has a resource \"{}\" that twinsite did not "
-                                        "make; rename or remove it",
+                                        "create; rename or remove it",
                                         id));
             }
         }
@@ -275,10 +275,11 @@ Status merge_nodes(Xml& live, const Xml& wanted) {
             continue;
         }
         if (found != live.children.end() && remote != (found->get("type") == "remote")) {
-            return fail(ErrorKind::conflict,
-                        fmt::format("{0} is a {1} in the cluster, and not in the topology: take "
-                                    "that back, \"twinsite node remove {0}\", and add it anew",
-                                    node.get("uname"), remote ? "member" : "remote node"));
+            return fail(
+                ErrorKind::conflict,
+                fmt::format("{0} is a {1} in the cluster, but not in the topology: revert that "
+                            "change, run \"twinsite node remove {0}\", and add the node again",
+                            node.get("uname"), remote ? "member" : "remote node"));
         }
         if (found == live.children.end()) {
             return fail(ErrorKind::conflict,
@@ -363,7 +364,7 @@ Result<Xml> merge_cib(const Xml& live, const Xml& wanted) {
     Xml* configuration = merged.child("configuration");
     const Xml* want = wanted.child("configuration");
     if (configuration == nullptr || want == nullptr) {
-        return fail(ErrorKind::protocol, "this is no cluster configuration");
+        return fail(ErrorKind::protocol, "the document is not a cluster configuration");
     }
     TRY(check_writable(live.get("validate-with")));
     take_back_health_strategy(*configuration, *want);

@@ -273,9 +273,9 @@ Result<HomeChange> move_vm(const Topology& topology, const std::string& vm, cons
         const Lun* lun = find_named(topology.luns, name);
         if (lun != nullptr && lun->home != to) {
             return fail(ErrorKind::conflict,
-                        fmt::format("{} lives on {}, which is at home in {}: moved alone it would "
-                                    "lose its data when the sites lose each other. Add --with-lun "
-                                    "to move the LUN and all its VMs.",
+                        fmt::format("{} is stored on {}, whose home site is {}: moving only the VM "
+                                    "would put its data at risk in a network partition. Add "
+                                    "--with-lun to move the LUN and all its VMs.",
                                     vm, name, lun->home));
         }
     }

@@ -33,7 +33,7 @@ Result<std::vector<Description>> descriptions_in(const Values& arguments) {
         }
         const std::string key = argument.substr(0, equals);
         if (all.empty()) {
-            return fail(wrong(fmt::format("a node's name comes before {}", printable(argument))));
+            return fail(wrong(fmt::format("a node name must precede {}", printable(argument))));
         }
         if (std::find(keys.begin(), keys.end(), key) == keys.end()) {
             return fail(wrong(no_such("key", key, keys)));
@@ -51,8 +51,8 @@ Result<std::vector<Description>> descriptions_in(const Values& arguments) {
 Status set_addresses(Node& node, const Values& addresses) {
     const Values old = node.addresses();
     if (addresses.size() != old.size()) {
-        return fail(wrong(
-            fmt::format("give one addr=ADDRESS for each of {}, in that order", join(old, ", "))));
+        return fail(wrong(fmt::format("specify one addr=ADDRESS for each of {}, in that order",
+                                      join(old, ", "))));
     }
     const auto replace = [&](std::string& address) {
         if (const auto found = std::find(old.begin(), old.end(), address); found != old.end()) {
@@ -68,12 +68,12 @@ Status set_addresses(Node& node, const Values& addresses) {
 /// An outlet that is forgotten keeps a node alive that counts as dead.
 Status set_power(Node& node, const Values& outlets, const Values& bmc) {
     if (outlets.size() < node.power.size()) {
-        return fail(wrong(fmt::format("give outlet=PDU:OUTLET for each power supply: {} has {}",
+        return fail(wrong(fmt::format("specify outlet=PDU:OUTLET for each power supply: {} has {}",
                                       node.name, node.power.size())));
     }
     if (node.bmc.has_value() == bmc.empty()) {
         return fail(wrong(
-            node.bmc ? fmt::format("give bmc=ADDRESS: {} has a BMC", node.name)
+            node.bmc ? fmt::format("specify bmc=ADDRESS: {} has a BMC", node.name)
                      : fmt::format("{} has no BMC to take the user and password from", node.name)));
     }
     if (node.bmc) {
@@ -132,7 +132,7 @@ Result<std::vector<Node>> new_nodes(const Topology& topology, const Values& argu
             std::any_of(nodes.begin(), nodes.end(),
                         [&](const Node& each) { return each.name == said.name; })) {
             return fail(ErrorKind::conflict,
-                        fmt::format("there is a node {} already", printable(said.name)));
+                        fmt::format("the node {} already exists", printable(said.name)));
         }
         auto node = node_from(topology, said);
         if (!node) {

@@ -92,11 +92,11 @@ Status check_conflicts(const Xml& live, const Xml& wanted,
         }
         const auto other = ours.find(work_of(item));
         if (other != ours.end()) {
-            return fail(ErrorKind::conflict,
-                        fmt::format("the cluster's resource \"{}\" runs {} already, as twinsite's "
-                                    "{} would; remove it first (docs/admin/migration.md)",
-                                    printable(item.id), printable(other->first, 120),
-                                    other->second));
+            return fail(
+                ErrorKind::conflict,
+                fmt::format("the existing resource \"{}\" already manages {}, which conflicts with "
+                            "twinsite's {}; remove it first (docs/admin/migration.md)",
+                            printable(item.id), printable(other->first, 120), other->second));
         }
     }
     return {};
@@ -110,13 +110,12 @@ Status check_level_conflicts(const Xml& live, const Xml& wanted) {
         };
         if (!is_rendered_constraint(theirs.get("id")) &&
             std::any_of(wanted.children.begin(), wanted.children.end(), meets)) {
-            return fail(
-                ErrorKind::conflict,
-                fmt::format("the cluster has the fencing level \"{}\" with the index {} for "
-                            "{}, as twinsite: Pacemaker would ask for the devices of both; "
-                            "remove it or give it an index above {}",
-                            theirs.get("id"), theirs.get("index"), theirs.get("target"),
-                            last_fencing_level));
+            return fail(ErrorKind::conflict,
+                        fmt::format("the existing fencing level \"{}\" uses index {} for {}, as "
+                                    "twinsite does, so Pacemaker would require the devices of "
+                                    "both; remove it or give it an index above {}",
+                                    theirs.get("id"), theirs.get("index"), theirs.get("target"),
+                                    last_fencing_level));
         }
     }
     return {};

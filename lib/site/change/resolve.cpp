@@ -116,8 +116,8 @@ std::string story(const Side& side, const std::string& home) {
     return fmt::format("{} in {}{}: {}, wrote {}{}", side.node, side.site,
                        side.site == home ? " (home)" : "", role(side), written(side),
                        side.facts.found_at.empty()
-                           ? ", does not say when it found the split brain"
-                           : ", found the split brain at " + side.facts.found_at);
+                           ? ", split brain detected at an unknown time"
+                           : ", split brain detected at " + side.facts.found_at);
 }
 
 std::vector<std::string> users(const Topology& topology, const Lun& lun, const std::string& home) {
@@ -138,10 +138,10 @@ bool carries_vms_of_both_sites(const Case& it) {
 
 /// What is lost when VICTIM's copy is overwritten.
 std::string loss(const Case& it, const Side& victim) {
-    std::string text = fmt::format("{} written on {} ({}) since the sites lost each other",
+    std::string text = fmt::format("{} written on {} ({}) since the network partition",
                                    written(victim), victim.node, role(victim));
     if (carries_vms_of_both_sites(it)) {
-        text += fmt::format(", with what {} of {} wrote",
+        text += fmt::format(", including what {} of {} wrote",
                             join(users(it.topology, it.lun, victim.site), ", "), victim.site);
     }
     return text;
@@ -167,10 +167,11 @@ std::string why_not_home(const Case& it) {
     if (!away.facts.written_kib || !away.facts.promoted) {
         return fmt::format("what {} wrote is not known", away.node);
     }
-    return home.wrote_nothing() ? fmt::format("the copy away from home was written: {} on {}",
-                                              written(away), away.node)
-                                : fmt::format("both copies were written: {} on {}, away from home",
-                                              written(away), away.node);
+    return home.wrote_nothing()
+               ? fmt::format("the copy outside the home site was written: {} on {}", written(away),
+                             away.node)
+               : fmt::format("both copies were written: {} on {}, outside the home site",
+                             written(away), away.node);
 }
 
 std::string command_elsewhere(const Case& it, std::string_view when) {
@@ -192,14 +193,15 @@ void keep_this(const Case& it, Resolution& out) {
         return;
     }
     out.verdict = Verdict::keep_this;
-    out.reason = it.keep.empty() ? fmt::format("{} is at home in {}, and nothing was written on {}",
-                                               it.lun.name, it.lun.home, it.there.node)
-                                 : "an operator chose it";
+    out.reason = it.keep.empty()
+                     ? fmt::format("{} has the home site {}, and nothing was written on {}",
+                                   it.lun.name, it.lun.home, it.there.node)
+                     : "an operator chose it";
     out.losses = {loss(it, it.there)};
     if (it.facts.refuses_peer) {
         out.commands = {{"drbdadm", "connect", connection(it)}};
     } else {
-        out.reason += "; it waits for the other already";
+        out.reason += "; it is already waiting for its peer";
     }
     out.elsewhere = {command_elsewhere(it, "first")};
 }
@@ -213,9 +215,8 @@ void take_down_first(const Case& it, Resolution& out) {
         vms.push_back(vm_id(vm));
     }
     out.verdict = Verdict::refuse;
-    out.reason = fmt::format("an operator chose the other copy, but {} is promoted here; take it "
-                             "down first",
-                             it.lun.name);
+    out.reason = fmt::format(
+        "an operator chose the other copy, but {} is promoted here; demote it first", it.lun.name);
     out.losses = {loss(it, it.here)};
     if (!vms.empty()) {
         out.steps.push_back(fmt::format("pcs resource disable {}", join(vms, " ")));
@@ -237,9 +238,10 @@ void take_down_first(const Case& it, Resolution& out) {
 
 void discard_this(const Case& it, Resolution& out) {
     out.verdict = Verdict::discard_this;
-    out.reason = it.keep.empty() ? fmt::format("{} is at home in {}, and nothing was written here",
-                                               it.lun.name, it.lun.home)
-                                 : "an operator chose the other copy";
+    out.reason = it.keep.empty()
+                     ? fmt::format("{} has the home site {}, and nothing was written here",
+                                   it.lun.name, it.lun.home)
+                     : "an operator chose the other copy";
     out.losses = {loss(it, it.here)};
     // What stands alone has no connection that could be ended: DRBD 8.4 calls that an error.
     if (!it.facts.refuses_peer) {
@@ -258,7 +260,7 @@ void judge(const Case& it, Resolution& out) {
     out.sides = {story(it.here, it.lun.home), story(it.there, it.lun.home)};
     const std::string& survivor = it.keep.empty() ? it.lun.home : it.keep;
     if (it.keep.empty() && carries_vms_of_both_sites(it)) {
-        refuse(it, it.lun.name + " carries VMs of both sites", out);
+        refuse(it, it.lun.name + " holds VMs of both sites", out);
     } else if (it.keep.empty() && !it.at(false, it.lun.home).wrote_nothing()) {
         refuse(it, why_not_home(it), out);
     } else if (it.here.site == survivor) {
@@ -282,21 +284,22 @@ Resolution resolve(const Topology& topology, const Lun& lun, const std::string& 
     }
     if (!facts.configured) {
         out.verdict = Verdict::not_running;
-        out.reason = fmt::format("the mirror does not run on {}, so nothing is known of its copy; "
-                                 "start it there first",
+        out.reason = fmt::format("the mirror is not running on {}, so the state of its copy is "
+                                 "unknown; start it there first",
                                  node);
         return out;
     }
     if (facts.connected || (!facts.refuses_peer && !facts.split_brain)) {
         out.reason = facts.connected ? "the copies are connected"
-                                     : "the mirror is still looking for its peer; no split brain";
+                                     : "the mirror is still connecting to its peer; no split brain";
         return out;
     }
     // Until the copies are together again a ban may be part of the repair.
     out.steps.clear();
     if (lun.replicas().size() > 2) {
         out.verdict = Verdict::refuse;
-        out.reason = "a split between three copies is resolved by hand: see docs/admin/drbd-9.md";
+        out.reason = "a split brain between three copies must be resolved manually: see "
+                     "docs/admin/drbd-9.md";
         return out;
     }
     std::string other;

@@ -49,7 +49,7 @@ std::string told(const Topology& topology, const std::vector<std::size_t>& stray
         const Node* node = topology.node(hosts[strays[i]]);
         words.push_back(
             fmt::format("{} ({} MiB) {}", vm.name, vm.memory_mib,
-                        node == nullptr ? "runs nowhere" : fmt::format("runs in {}", node->site)));
+                        node == nullptr ? "cannot run" : fmt::format("runs in {}", node->site)));
     }
     if (strays.size() > most) {
         words.push_back(fmt::format("and {} more", strays.size() - most));
@@ -60,15 +60,15 @@ std::string told(const Topology& topology, const std::vector<std::size_t>& stray
 std::string proof(const Demand& demand) {
     switch (pack(demand.needs, demand.room)) {
     case Packing::impossible:
-        return fmt::format("that is proven ({} MiB needed, {} MiB there)", demand.needed_mib,
-                           demand.room_mib);
+        return fmt::format("no placement exists ({} MiB needed, {} MiB available)",
+                           demand.needed_mib, demand.room_mib);
     case Packing::no_plan_found:
-        return fmt::format("no plan was found ({} MiB needed, {} MiB there)", demand.needed_mib,
-                           demand.room_mib);
+        return fmt::format("no placement was found ({} MiB needed, {} MiB available)",
+                           demand.needed_mib, demand.room_mib);
     case Packing::fits:
         break;
     }
-    return "there is a plan, but Pacemaker would not find it";
+    return "a placement exists, but Pacemaker would not find it";
 }
 
 /// The normal state is not one.
@@ -89,10 +89,10 @@ void check_homes(const Topology& topology, std::vector<Finding>& findings) {
         if (!strays.empty()) {
             findings.push_back(
                 {"home-does-not-fit", Severity::error, fmt::format("/sites/{}", site),
-                 fmt::format("the VMs at home in {} do not all fit on its hosts even when nothing "
-                             "fails: {}; {}",
-                             site, told(topology, strays, hosts), proof(demand_of(topology, site))),
-                 fmt::format("Add memory or a host in {}, give VMs another home, or choose their "
+                 fmt::format(
+                     "the VMs of {} do not all fit on its hosts even when nothing fails: {}; {}",
+                     site, told(topology, strays, hosts), proof(demand_of(topology, site))),
+                 fmt::format("Add memory or a host in {}, move VMs to the other site, or set their "
                              "\"host\".",
                              site)});
         }
@@ -104,9 +104,9 @@ std::string proof(const LossReport& loss) {
         return loss.reason;
     }
     return loss.packing == Packing::impossible
-               ? fmt::format("that is proven ({} MiB displaced, {} MiB free)", loss.displaced_mib,
-                             loss.free_mib)
-               : fmt::format("no plan was found ({} MiB displaced, {} MiB free)",
+               ? fmt::format("no placement exists ({} MiB displaced, {} MiB free)",
+                             loss.displaced_mib, loss.free_mib)
+               : fmt::format("no placement was found ({} MiB displaced, {} MiB free)",
                              loss.displaced_mib, loss.free_mib);
 }
 
@@ -117,21 +117,21 @@ void check_losses(const Topology& topology, const NormalLoad& load,
         if (loss.is_site && loss.verdict == LossVerdict::does_not_fit) {
             findings.push_back(
                 {"site-loss-does-not-fit", Severity::warning, fmt::format("/sites/{}", loss.name),
-                 fmt::format("when {} is lost its VMs do not all fit into the other site; {}",
+                 fmt::format("if {} fails, its VMs do not all fit into the other site; {}",
                              loss.name, proof(loss)),
                  "Add memory, or give the VMs that may stay down the lowest \"priority\"."});
         } else if (!loss.is_site && loss.verdict == LossVerdict::does_not_fit) {
             findings.push_back(
                 {"host-loss-does-not-fit", Severity::warning, fmt::format("/nodes/{}", loss.name),
-                 fmt::format("when {} is lost its VMs do not all fit on other hosts; {}", loss.name,
+                 fmt::format("if {} fails, its VMs do not all fit on other hosts; {}", loss.name,
                              proof(loss)),
                  "Add memory or a host, or run fewer VMs there."});
         } else if (!loss.is_site && loss.verdict == LossVerdict::leaves_site && node != nullptr &&
                    load.hosts_in(node->site) > 1) {
             findings.push_back(
                 {"host-loss-leaves-site", Severity::warning, fmt::format("/nodes/{}", loss.name),
-                 fmt::format("when {} is lost some of its VMs have to leave {}, away from their "
-                             "LUNs ({} MiB displaced, {} MiB free there)",
+                 fmt::format("if {} fails, some of its VMs must leave {}, away from their LUNs ({} "
+                             "MiB displaced, {} MiB free there)",
                              loss.name, node->site, loss.displaced_mib, loss.free_mib),
                  fmt::format("Add memory or a host in {}.", node->site)});
         }
@@ -166,10 +166,9 @@ void check_largest(const Topology& topology, const NormalLoad& load,
             findings.push_back(
                 {"largest-vm-exceeds-reserve", Severity::warning,
                  fmt::format("/vms/{}", largest->name),
-                 fmt::format(
-                     "{} needs {} MiB, but no other host of {} keeps more than {} MiB free: "
-                     "when its host dies it cannot stay in its site",
-                     largest->name, largest->memory_mib, site, hole),
+                 fmt::format("{} needs {} MiB, but no other host of {} has more than {} MiB free: "
+                             "if its host fails, it cannot restart in its site",
+                             largest->name, largest->memory_mib, site, hole),
                  "Keep that much free on one other host of the site."});
         }
     }
@@ -195,17 +194,17 @@ void check_cpus(const Topology& topology, const std::string& site, std::vector<F
     const auto tell = [&](std::string_view when, std::int64_t needed, std::int64_t room) {
         findings.push_back(
             {"cpu-overcommitted", Severity::warning, fmt::format("/sites/{}", site),
-             fmt::format("{}the VMs in {} have {} CPUs, and its hosts may carry {}", when, site,
-                         needed, room),
-             "State \"cpus\" of every host, give VMs fewer, or raise \"cpu_overcommit\"."});
+             fmt::format("{}the VMs in {} have {} CPUs, but its hosts allow {}", when, site, needed,
+                         room),
+             "Set \"cpus\" for every host, reduce the VMs' CPUs, or raise \"cpu_overcommit\"."});
     };
     if (own > offered) {
         tell("", own, offered);
         findings.back().severity = Severity::error;
     } else if (offered > largest && own > offered - largest) {
-        tell("when its largest host is lost ", own, offered - largest);
+        tell("if its largest host fails, ", own, offered - largest);
     } else if (all > offered) {
-        tell("when the other site is lost ", all, offered);
+        tell("if the other site fails, ", all, offered);
     }
 }
 

@@ -60,8 +60,8 @@ void check_stickiness(const Topology& topology, const Xml& cib, std::vector<Find
     }
     const auto report = [&](const std::string& id, std::int64_t sum, std::int64_t home) {
         findings.push_back({"stickiness-defeats-failback", Severity::warning, id,
-                            fmt::format("{} does not return home by itself: its stickiness is {}, "
-                                        "its home's score only {}",
+                            fmt::format("{} does not fail back automatically: its stickiness is "
+                                        "{}, but its home site's score is only {}",
                                         id, sum, home),
                             "Run \"twinsite apply\", or choose \"failback\": \"manual\"."});
     };
@@ -107,16 +107,16 @@ void check_properties(const Topology& topology, const Xml& cib, std::vector<Find
     const std::string fencing = property("stonith-enabled");
     if (!fencing.empty() && !parse_boolean(fencing).value_or(true)) {
         const std::string name(name_in(section(cib, "crm_config"), "stonith-enabled"));
-        findings.push_back({"fencing-disabled", Severity::error, name,
-                            "fencing is switched off: what runs on a lost node may run twice, or "
-                            "not at all",
-                            fmt::format("Run \"pcs property set {}=true\".", name)});
+        findings.push_back(
+            {"fencing-disabled", Severity::error, name,
+             "fencing is disabled: the resources of a failed node may run twice, or not at all",
+             fmt::format("Run \"pcs property set {}=true\".", name)});
     }
     const std::string startup = property("startup-fencing");
     if (!startup.empty() && !parse_boolean(startup).value_or(true)) {
         findings.push_back({"fencing-disabled", Severity::error, "startup-fencing",
-                            "nodes that nobody has seen since the start count as off: what runs "
-                            "there may run twice",
+                            "nodes not seen since cluster startup are assumed to be off: their "
+                            "resources may run twice",
                             "Run \"pcs property set startup-fencing=true\"."});
     }
     check_isolation(topology,
@@ -128,7 +128,7 @@ void check_properties(const Topology& topology, const Xml& cib, std::vector<Find
                                      [](const Vm& vm) { return vm.memory_mib > 0; });
     if (counted && (placement.empty() || placement == "default")) {
         findings.push_back({"utilization-ignored", Severity::warning, "placement-strategy",
-                            "Pacemaker ignores how much memory VMs need and hosts have",
+                            "Pacemaker ignores memory when it places VMs",
                             "Run \"twinsite apply\" (it sets placement-strategy=balanced)."});
     }
     const Xml* configuration = cib.child("configuration");
@@ -137,7 +137,7 @@ void check_properties(const Topology& topology, const Xml& cib, std::vector<Find
     for (const Unoffered& each : unoffered) {
         findings.push_back({"utilization-not-offered", Severity::error, each.resource,
                             fmt::format("its utilization {} is more than any node offers: "
-                                        "Pacemaker stops it, and starts it nowhere",
+                                        "Pacemaker stops it and cannot start it",
                                         join(each.names, ", ")),
                             remedy_for(each)});
     }
@@ -153,8 +153,8 @@ void check_watchdog_device(const Topology& topology, const Xml& cib,
     if (device == nullptr ||
         to_lower(value_of(*device, "meta_attributes", "target-role")) == "stopped") {
         findings.push_back({"cluster-policy-mismatch", Severity::error, std::string(watchdog_id),
-                            "this fence device is missing or disabled: a remote node that lives "
-                            "would be taken for dead, and its VMs would run twice",
+                            "this fence device is missing or disabled: a running remote node could "
+                            "be considered fenced, and its VMs would run twice",
                             "Run \"twinsite apply\", and \"pcs stonith enable watchdog\"."});
     }
 }
@@ -183,10 +183,10 @@ void check_fencing_history(const Topology& topology, const Xml& cib,
             if (!answered.contains(id)) {
                 findings.push_back(
                     {"fencing-untested", Severity::warning, id,
-                     fmt::format("{} behind {} has never answered this cluster: nobody knows "
-                                 "whether {} can be switched off",
+                     fmt::format("{} used by {} has never responded to this cluster: it is unknown "
+                                 "whether {} can be fenced",
                                  what, id, node.name),
-                     fmt::format("Try \"stonith_admin --reboot {}\" while nothing runs there.",
+                     fmt::format("Drain the node, then test it with \"stonith_admin --reboot {}\".",
                                  node.name)});
             }
         };

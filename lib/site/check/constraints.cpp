@@ -153,17 +153,18 @@ private:
         const OurResource* with = ours_.find(tie->earlier);
         if (constraint.has("node-attribute") && with->mirror) {
             add("constraint-infinity-on-clone", Severity::error, id,
-                fmt::format("{} ties {} to the clone {} with INFINITY: that means the same node, "
-                            "not the same site, and stops the VM though its site has a free host",
-                            id, tie->later, tie->earlier),
-                "Use the LUN's group and a finite score; \"twinsite apply\" writes such a one.");
+                fmt::format(
+                    "{} colocates {} with the clone {} at INFINITY: this requires the same node, "
+                    "not the same site, and stops the VM even if its site has a free host",
+                    id, tie->later, tie->earlier),
+                "Use the LUN's group and a finite score, as \"twinsite apply\" does.");
         } else if (!is_rendered_constraint(id)) {
             add("constraint-not-soft", Severity::warning, id,
-                fmt::format("{} ties {} to {} with INFINITY: where they cannot be together {} "
+                fmt::format("{} colocates {} with {} at INFINITY: if they cannot run together, {} "
                             "stays down",
                             id, tie->later, tie->earlier, tie->later),
                 fmt::format("Remove it with \"pcs constraint delete {}\"; twinsite's own "
-                            "constraint is soft.",
+                            "constraint is advisory.",
                             id));
         }
     }
@@ -179,8 +180,8 @@ private:
             add("order-restarts-vm", Severity::error, id,
                 fmt::format("{} makes {} restart whenever {} moves or restarts", id, tie->later,
                             tie->earlier),
-                fmt::format("Remove it with \"pcs constraint delete {}\"; twinsite's own orders "
-                            "leave a running VM alone.",
+                fmt::format("Remove it with \"pcs constraint delete {}\"; twinsite's own ordering "
+                            "constraints do not restart VMs.",
                             id));
         }
     }
@@ -221,16 +222,16 @@ private:
         }
         if (is_leftover_move(id)) {
             add("leftover-move-constraint", Severity::warning, id,
-                fmt::format("{} is what \"resource move\" or \"ban\" left behind; it defeats home "
-                            "and failover",
+                fmt::format("{} was left by \"resource move\" or \"ban\"; it overrides the home "
+                            "site and failover",
                             id),
                 fmt::format("Run \"crm_resource --clear -r {}\".", subjects.front()));
             return;
         }
         if (!is_rendered_constraint(id)) {
             if (nails(constraint)) {
-                not_soft(id, fmt::format("{} nails {} to one place with INFINITY: twinsite's soft "
-                                         "rules cannot move it",
+                not_soft(id, fmt::format("{} pins {} to one location with INFINITY, which "
+                                         "overrides twinsite's preferences",
                                          id, several(subjects)));
             }
             ban_from_home(constraint, id, subjects);
@@ -245,10 +246,12 @@ private:
 
     void unreadable(const std::string& id, std::string_view pattern) {
         add("constraint-not-soft", Severity::warning, id,
-            fmt::format("{} nails whatever matches \"{}\" to one place with INFINITY, perhaps VMs "
-                        "or LUNs too: twinsite reads patterns of the form ^beginning only",
-                        id, printable(pattern)),
-            "Name the resources one by one, or see that it means none of twinsite's.");
+            fmt::format(
+                "{} pins all resources that match \"{}\" to one location with INFINITY, possibly "
+                "including VMs or LUNs: twinsite only evaluates patterns of the form ^prefix",
+                id, printable(pattern)),
+            "List the resources individually, or verify that the pattern matches none of "
+            "twinsite's.");
     }
 
     static bool nails(const Xml& constraint) {
@@ -273,8 +276,8 @@ private:
             return !possible || found.home() != node->site;
         });
         if (!subjects.empty()) {
-            not_soft(id, fmt::format("{} bans {} from {}, which is in its home {}: it cannot "
-                                     "return there, nor be taken over there",
+            not_soft(id, fmt::format("{} bans {} from {}, which is in its home site {}: it can "
+                                     "neither fail back nor fail over to that node",
                                      id, several(subjects), node->name, node->site));
         }
     }
@@ -292,8 +295,8 @@ private:
         const auto judge = [&](std::string_view asked, std::string_view score) {
             if (is_promoted_role(asked) && score_of(score).value_or(0) >= gap) {
                 add("home-beats-replica-quality", Severity::error, id,
-                    fmt::format("{} prefers a place for {} with {}, more than a good copy is worth "
-                                "against a stale one: stale data may be promoted",
+                    fmt::format("{} gives {} a location score of {}, which outweighs the "
+                                "preference for an up-to-date copy: stale data may be promoted",
                                 id, several(subjects), score),
                     fmt::format("Use a score well below {}; \"twinsite apply\" uses {}.", gap,
                                 Scores{}.lun_home));

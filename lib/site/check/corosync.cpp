@@ -46,10 +46,10 @@ Finding mismatch(Severity severity, const std::string& where, std::string proble
 }
 
 std::string without(std::string_view option) {
-    return fmt::format("Take \"{}: 1\" out of the quorum section of corosync.conf (\"twinsite "
-                       "render --format corosync\" writes it without) on all nodes, and restart "
-                       "Corosync on one after the other.",
-                       option);
+    return fmt::format(
+        "Remove \"{}: 1\" from the quorum section of corosync.conf on all nodes (see \"twinsite "
+        "render --format corosync\"), and restart Corosync on one node at a time.",
+        option);
 }
 
 void check_times(const Topology& topology, const CorosyncOptions& options, const std::string& where,
@@ -60,16 +60,16 @@ void check_times(const Topology& topology, const CorosyncOptions& options, const
         found <= planned.noticed_ms()) {
         return;
     }
-    findings.push_back(mismatch(
-        Severity::error, where,
-        fmt::format("Corosync's token {} ms and consensus {} ms are {} ms longer than the "
-                    "topology's: a side without the quorum may live for {} s, and the other takes "
-                    "over after {} s. VMs could run on both",
-                    options.token_ms, options.consensus_ms, found - planned.noticed_ms(),
-                    (planned.ended_ms() + found - planned.noticed_ms() + 999) / 1'000,
-                    planned.watchdog_timeout_seconds()),
-        "Install the corosync.conf that \"twinsite render --format corosync\" writes on all nodes, "
-        "then \"corosync-cfgtool -R\"."));
+    findings.push_back(
+        mismatch(Severity::error, where,
+                 fmt::format("Corosync's token {} ms and consensus {} ms are {} ms longer than the "
+                             "topology's: a partition without quorum may run for {} s, but the "
+                             "topology allows a takeover after {} s. VMs could run on both sides",
+                             options.token_ms, options.consensus_ms, found - planned.noticed_ms(),
+                             (planned.ended_ms() + found - planned.noticed_ms() + 999) / 1'000,
+                             planned.watchdog_timeout_seconds()),
+                 "Install the output of \"twinsite render --format corosync\" on all nodes, then "
+                 "run \"corosync-cfgtool -R\"."));
 }
 
 std::int64_t votes_of(const Topology& topology, std::string_view site) {
@@ -93,22 +93,22 @@ void check_keep_home(const Topology& topology, std::vector<Finding>& findings) {
     if (first != second) {
         findings.push_back(
             {"isolation-policy-incomplete", Severity::error, "/policy/isolation",
-             fmt::format("\"keep-home\" needs the same number of hosts in both sites, and {} has "
-                         "{}, {} has {}: when the sites lose each other {} has the quorum and "
-                         "fences the other, whose guests cannot write any more with {} of {} votes",
+             fmt::format("\"keep-home\" needs the same number of hosts in both sites, but {} has "
+                         "{} and {} has {}: in a network partition, {} has quorum and fences the "
+                         "other site, whose guests cannot write with {} of {} votes",
                          winner, std::max(first, second), loser, std::min(first, second), winner,
                          std::min(first, second), first + second),
-             "Make both sites equal (remote nodes do not count), or choose \"majority\" with a "
-             "witness and watchdogs."});
+             "Make both sites equal (remote nodes do not count), or choose \"majority\" or "
+             "\"arbitrated\" with a witness and watchdogs."});
     }
     if (!topology.witness.empty()) {
         findings.push_back(
             {"isolation-policy-incomplete", Severity::error, "/witness",
-             fmt::format("\"keep-home\" does not go with a witness: when the sites lose each other "
-                         "the one that gets its vote has {} of {} votes, the quorum, and fences "
-                         "the other, whose guests cannot write any more with {}",
+             fmt::format("\"keep-home\" cannot be used with a witness: in a network partition, the "
+                         "site that gets its vote has quorum with {} of {} votes and fences the "
+                         "other site, whose guests cannot write with {}",
                          std::max(first, second) + 1, first + second + 1, std::min(first, second)),
-             "Choose \"majority\", which is made for a witness, or take the witness out."});
+             "Choose \"majority\" or \"arbitrated\", or remove the witness."});
     }
 }
 
@@ -120,39 +120,38 @@ void check_token(const Topology& topology, std::vector<Finding>& findings) {
     }
     findings.push_back(
         {"token-too-short", Severity::error, "/corosync/token_ms",
-         fmt::format("token {} + consensus {} + {} ms for the witness are {} ms, and the witness "
-                     "needs {} ms to give up a dead site: the living one would lose the quorum "
-                     "before it gets the vote, and end itself too",
+         fmt::format("token {} + consensus {} + {} ms for the witness total {} ms, but the witness "
+                     "needs {} ms to detect a site failure: the surviving site would lose quorum "
+                     "before it gets the vote, and self-fence",
                      planned.token_ms, planned.consensus_ms, planned.witness_ms,
                      planned.noticed_ms() + planned.witness_ms, witness_gives_up_ms),
-         fmt::format("Write {} or more; {} is the default.", shortest, Wire{}.token_ms)});
+         fmt::format("Use {} or more; {} is the default.", shortest, Wire{}.token_ms)});
 }
 
 void check_secrets(const Topology& topology, std::vector<Finding>& findings) {
     if (!topology.wire.encryption) {
         findings.push_back(
             {"corosync-not-encrypted", Severity::warning, "/corosync/encryption",
-             "Corosync's traffic is neither signed nor encrypted: whoever reaches its port can "
-             "change the cluster, and so run programs as root on every node",
-             "Take \"encryption\": false out, and make a key with corosync-keygen."});
+             "Corosync's traffic is neither signed nor encrypted: anyone who reaches its port can "
+             "reconfigure the cluster and run programs as root on every node",
+             "Remove \"encryption\": false, and create a key with corosync-keygen."});
     }
     for (const Pdu& pdu : topology.pdus) {
         const std::string path = fmt::format("/pdus/{}/snmp", pdu.name);
         if (pdu.snmp.version != "3") {
             findings.push_back(
                 {"pdu-not-authenticated", Severity::warning, path,
-                 fmt::format("{} is switched with SNMP {}: whoever hears it once knows the "
-                             "community, and can switch off every host behind it",
+                 fmt::format("{} uses SNMP {}: an eavesdropper can read the community and power "
+                             "off every connected host",
                              pdu.name, pdu.snmp.version),
                  "Use version 3 with \"auth\" and \"priv\", or a network that only the hosts "
                  "reach."});
         } else if (pdu.snmp.auth.empty()) {
-            findings.push_back(
-                {"pdu-not-authenticated", Severity::warning, path,
-                 fmt::format("{} is switched with SNMP 3, but without \"auth\": whoever knows the "
-                             "user's name can switch off every host behind it",
-                             pdu.name),
-                 "Add \"auth\" and \"priv\"."});
+            findings.push_back({"pdu-not-authenticated", Severity::warning, path,
+                                fmt::format("{} uses SNMP 3 without \"auth\": anyone who knows the "
+                                            "user name can power off every connected host",
+                                            pdu.name),
+                                "Add \"auth\" and \"priv\"."});
         }
     }
 }
@@ -187,22 +186,22 @@ std::vector<Finding> check_corosync_options(const Topology& topology,
         }
     };
     refuse(options.two_node, "two_node",
-           "when the sites lose each other both have the quorum, each fences the other, or takes "
+           "in a network partition, both sites have quorum, and each fences the other or takes "
            "over its LUNs");
     refuse(options.auto_tie_breaker, "auto_tie_breaker",
-           "half of the nodes have the quorum when the sites lose each other, and take over from "
-           "the other half, whatever the isolation policy says");
+           "in a network partition, half of the nodes have quorum and take over from the other "
+           "half, regardless of the isolation policy");
     refuse(options.last_man_standing, "last_man_standing",
-           "the votes that are expected shrink with every lost node, until a side that was cut off "
-           "has the quorum too");
+           "the expected votes decrease with every failed node, until an isolated partition also "
+           "has quorum");
     refuse(options.allow_downscale, "allow_downscale",
-           "the votes that are expected shrink when nodes leave, until a side that was cut off has "
-           "the quorum too");
+           "the expected votes decrease when nodes leave, until an isolated partition also has "
+           "quorum");
     if (options.wait_for_all && !options.two_node) {
         findings.push_back(
             mismatch(Severity::warning, where,
-                     "Corosync has wait_for_all: after each loss of the quorum nothing starts "
-                     "before every node is back, and one dead host keeps all others waiting",
+                     "Corosync has wait_for_all: after a loss of quorum, nothing starts until "
+                     "every node is back, so one failed host blocks all others",
                      without("wait_for_all")));
     }
     check_times(topology, options, where, findings);
@@ -215,10 +214,10 @@ std::vector<Finding> check_corosync_file(const Topology& topology, const Corosyn
     if (topology.wire.encryption && !file.encrypted) {
         findings.push_back(
             {"corosync-not-encrypted", Severity::error, where,
-             "Corosync's traffic is neither signed nor encrypted: whoever reaches its port can "
-             "change the cluster, and so run programs as root on every node",
-             "Make a key with corosync-keygen, copy it to all nodes, and install the corosync.conf "
-             "that \"twinsite render --format corosync\" writes."});
+             "Corosync's traffic is neither signed nor encrypted: anyone who reaches its port can "
+             "reconfigure the cluster and run programs as root on every node",
+             "Create a key with corosync-keygen, and install it and the output of \"twinsite "
+             "render --format corosync\" on all nodes."});
     }
     return findings;
 }

@@ -39,7 +39,7 @@ std::vector<Finding> check_mixed_drbd(const Topology& topology, const ClusterSta
         if (!nine.empty() && !others.empty()) {
             findings.push_back(
                 {"drbd-versions-mixed", Severity::warning, mirror_id(lun.name),
-                 fmt::format("{} is a mixed pair: DRBD 9 runs on {}, and is not reported by {}",
+                 fmt::format("{} uses mixed versions: DRBD 9 runs on {}, but is not reported by {}",
                              lun.name, join(nine, ", "), join(others, ", ")),
                  fmt::format("Upgrade {} as soon as all copies are up to date.",
                              join(others, ", "))});
@@ -71,10 +71,10 @@ std::vector<Finding> check_drbd_9(const Topology& topology, const Lun& lun, cons
     if (!facts.old_metadata.empty()) {
         findings.push_back(
             {"drbd-metadata-not-converted", Severity::error, mirror_id(lun.name),
-             fmt::format("{} runs DRBD 9, and the metadata on {} are still those of 8.4", node,
+             fmt::format("{} runs DRBD 9, but the metadata on {} is still in the 8.4 format", node,
                          join(facts.old_metadata, ", ")),
-             fmt::format("Run \"drbdadm create-md {}\" in a terminal, and go on only if it offers "
-                         "to convert them. Never use --force.",
+             fmt::format("Run \"drbdadm create-md {}\" in a terminal, and continue only if it "
+                         "offers to convert the metadata. Never use --force.",
                          lun.name)});
     }
     return findings;

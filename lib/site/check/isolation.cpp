@@ -40,28 +40,29 @@ std::vector<Finding> check_witness_clients(const Topology& topology,
         if (arbitrated) {
             findings.push_back(
                 {"isolation-policy-incomplete", Severity::error, node->name,
-                 fmt::format("{} has no vote of its own: in a cut it lives by its neighbours', and "
-                             "ends itself without them",
+                 fmt::format("{} has no vote of its own: in a network partition, it depends on the "
+                             "other nodes of its site, and self-fences without them",
                              node->name),
-                 fmt::format("On {}: \"systemctl status twinsite-arbiter\"; it has to reach the "
-                             "witness.",
+                 fmt::format("On {}, run \"systemctl status twinsite-arbiter\" and check that it "
+                             "reaches the witness.",
                              node->name)});
             continue;
         }
         findings.push_back(
             {"isolation-policy-incomplete", Severity::error, node->name,
              client.client_runs
-                 ? fmt::format("{} does not have the witness's vote: when the sites lose "
-                               "each other it ends itself, whichever side wins",
+                 ? fmt::format("{} does not have the witness's vote: in a network partition, it "
+                               "self-fences regardless of which side wins",
                                node->name)
-                 : fmt::format("corosync-qdevice does not run on {}: when the sites lose "
-                               "each other it ends itself, whichever side wins",
+                 : fmt::format("corosync-qdevice is not running on {}: in a network partition, the "
+                               "node self-fences regardless of which side wins",
                                node->name),
              client.client_runs
-                 ? fmt::format("On {}: \"corosync-qdevice-tool -s\"; it has to reach the "
-                               "witness {}.",
+                 ? fmt::format("On {}, run \"corosync-qdevice-tool -s\" and check that it reaches "
+                               "the witness {}.",
                                node->name, topology.witness)
-                 : fmt::format("On {}: \"systemctl enable --now corosync-qdevice\".", node->name)});
+                 : fmt::format("On {}, run \"systemctl enable --now corosync-qdevice\".",
+                               node->name)});
     }
     return findings;
 }
@@ -80,18 +81,16 @@ std::vector<Finding> check_sbd(const Topology& topology, const std::string& node
     }
     std::string problem;
     if (!seconds) {
-        problem =
-            fmt::format("sbd is not configured on {}: nothing ends it when its side loses", node);
+        problem = fmt::format(
+            "sbd is not configured on {}: the node cannot self-fence when it loses quorum", node);
     } else if (*seconds < sbd_watchdog_timeout_s) {
-        problem =
-            fmt::format("{} has SBD_WATCHDOG_TIMEOUT={}: sbd distrusts a quorum whose witness may "
-                        "take {} s, and no longer looks at Corosync",
-                        node, *seconds, witness_sync_timeout_ms / 1000);
+        problem = fmt::format("{} has SBD_WATCHDOG_TIMEOUT={}: this is shorter than the witness "
+                              "timeout of {} s, so sbd stops monitoring Corosync",
+                              node, *seconds, witness_sync_timeout_ms / 1000);
     } else {
-        problem =
-            fmt::format("{} has SBD_WATCHDOG_TIMEOUT={}: it may live longer than the other side "
-                        "waits before it takes over, and VMs could run on both",
-                        node, *seconds);
+        problem = fmt::format("{} has SBD_WATCHDOG_TIMEOUT={}: it may still be running when the "
+                              "other site takes over, and VMs could run on both sides",
+                              node, *seconds);
     }
     return {{"isolation-policy-incomplete", Severity::error, node, std::move(problem),
              fmt::format("Set SBD_WATCHDOG_TIMEOUT={} in sbd's configuration (/etc/default/sbd or "
@@ -118,8 +117,8 @@ std::vector<Finding> check_bans(const Topology& topology, const Xml& cib,
             if (ban.get("rsc") == clone && whole(lun)) {
                 findings.push_back(
                     {"leftover-fence-constraint", Severity::warning, std::string(ban.get("id")),
-                     fmt::format("{} still keeps {} from being promoted though all copies are up "
-                                 "to date; DRBD's handler left it",
+                     fmt::format("{} was left by DRBD's fence handler, and prevents the promotion "
+                                 "of {} although all copies are up to date",
                                  ban.get("id"), clone),
                      fmt::format("Remove it: \"pcs constraint delete {}\".", ban.get("id"))});
             }

@@ -46,7 +46,7 @@ void check_outlets(const Topology& topology, const Node& node, const std::string
     if (!any_here) {
         findings.push_back(
             {"node-power-shared-only-with-other-site", Severity::error, path,
-             fmt::format("{} stands in {}, but is fed only by PDUs of the other site", node.name,
+             fmt::format("{} is in {}, but is powered only by PDUs of the other site", node.name,
                          node.site),
              fmt::format("Correct the outlets, or the \"site\" of the node or PDU; a node must "
                          "be fenceable from inside {}.",
@@ -69,10 +69,10 @@ void check_network(const Topology& topology, const Node& node, const std::string
     if (same_network(node.bmc->address, own) && !pdu_elsewhere) {
         findings.push_back(
             {"bmc-on-cluster-network", Severity::warning, path,
-             fmt::format("the BMC of {0} ({1}) is on the only network of the cluster: when that "
-                         "fails, {0} is silent, and nobody reaches what could switch it off",
+             fmt::format("the BMC of {0} ({1}) is on the only cluster network: if that network "
+                         "fails, {0} is unreachable and cannot be fenced",
                          node.name, node.bmc->address),
-             "Give BMCs a network of their own, or Corosync a second one (\"addresses\": "
+             "Put the BMCs on a separate network, or add a second Corosync link (\"addresses\": "
              "{\"cluster\": [...]})."});
     }
 }
@@ -83,13 +83,11 @@ void check_power(const Topology& topology, std::vector<Finding>& findings) {
     for (const Node& node : topology.nodes) {
         const std::string path = fmt::format("/nodes/{}/power", node.name);
         if (node.cannot_be_fenced()) {
-            findings.push_back(
-                {"node-without-power", Severity::error, path,
-                 fmt::format(
-                     "{} has no power outlet, so it cannot be fenced: when it dies, nothing "
-                     "it ran is taken over",
-                     node.name),
-                 "Add the outlets that feed it."});
+            findings.push_back({"node-without-power", Severity::error, path,
+                                fmt::format("{} has no power outlet, so it cannot be fenced: if it "
+                                            "fails, its resources are not recovered",
+                                            node.name),
+                                "Add the outlets that feed it."});
             continue;
         }
         if (!node.power.empty()) {
@@ -98,12 +96,11 @@ void check_power(const Topology& topology, std::vector<Finding>& findings) {
         if (only_bmc_proves(topology, node)) {
             findings.push_back(
                 {"bmc-without-pdu", Severity::warning, path,
-                 fmt::format("only its BMC can switch {0} off, and that is dead when {0} has no "
-                             "power: then nothing proves that {0} is off, and what it ran stays "
-                             "down",
+                 fmt::format("{0} can only be fenced through its BMC, which fails when {0} loses "
+                             "power: fencing then cannot be confirmed, and its resources stay down",
                              node.name),
-                 fmt::format("Add the outlets that feed it. Until then somebody has to look, and "
-                             "to type \"twinsite go-live --without {}\".",
+                 fmt::format("Add the outlets that feed it. Otherwise an operator must verify the "
+                             "power loss and run \"twinsite go-live --without {}\".",
                              node.name)});
         }
         if (node.bmc) {
@@ -122,17 +119,17 @@ void check_mirrors(const Topology& topology, std::vector<Finding>& findings) {
             }
         }
         if (sites.size() < 2) {
-            findings.push_back({"mirror-not-across-sites", Severity::error, path,
-                                fmt::format("{} copies of {} are in {}: the loss of that site "
-                                            "loses the data",
-                                            lun.replicas().size() > 2 ? "all" : "both", lun.name,
-                                            sites.empty() ? "?" : *sites.begin()),
-                                "Name one storage node of each site."});
+            findings.push_back(
+                {"mirror-not-across-sites", Severity::error, path,
+                 fmt::format("{} copies of {} are in {}: the data would be lost with that site",
+                             lun.replicas().size() > 2 ? "all" : "both", lun.name,
+                             sites.empty() ? "?" : *sites.begin()),
+                 "Specify one storage node in each site."});
         }
         if (!sites.contains(lun.home)) {
             findings.push_back(
                 {"mirror-home-has-no-replica", Severity::error, path,
-                 fmt::format("{} is at home in {}, where no copy of it is", lun.name, lun.home),
+                 fmt::format("{} has no copy in its home site {}", lun.name, lun.home),
                  fmt::format("Put a copy on a storage node of {}, or change the home.", lun.home)});
         }
         if (lun.converged() && lun.mirror.protocol != "C") {
@@ -157,7 +154,7 @@ void check_tiebreakers(const Topology& topology, std::vector<Finding>& findings)
                  fmt::format("the tiebreaker of {} is in its home {}: if that site is lost, the "
                              "other copy has no DRBD quorum and waits for \"twinsite go-live\"",
                              lun.name, lun.home),
-                 "Name a node of the other site."});
+                 "Specify a node in the other site."});
         }
     }
 }
@@ -188,15 +185,14 @@ void check_purity(const Topology& topology, std::vector<Finding>& findings) {
         const std::string path = fmt::format("/vms/{}", vm.name);
         if (homes.size() > 1) {
             findings.push_back({"vm-luns-of-several-sites", Severity::error, path + "/luns",
-                                fmt::format("the LUNs of {} are at home in different sites: "
-                                            "wherever it runs, one of them is written from the "
-                                            "wrong side",
+                                fmt::format("the LUNs of {} have different home sites: wherever it "
+                                            "runs, some of its I/O crosses the inter-site link",
                                             vm.name),
                                 "Give the VM LUNs of one site only."});
         } else if (homes.size() == 1 && *homes.begin() != vm.home) {
             findings.push_back(
                 {"vm-lun-site-mismatch", Severity::error, path + "/home",
-                 fmt::format("{} is at home in {}, its LUN {} in {}", vm.name, vm.home,
+                 fmt::format("{} has the home site {}, but its LUN {} has {}", vm.name, vm.home,
                              vm.luns.front(), *homes.begin()),
                  "Give both the same home, or run " + disk_move_for(topology, vm.name, vm.home)});
         }
@@ -214,8 +210,8 @@ void check_purity(const Topology& topology, std::vector<Finding>& findings) {
             parts.push_back(fmt::format("{} of {}", join(vms, ", "), home));
         }
         findings.push_back({"lun-not-site-pure", Severity::error, fmt::format("/luns/{}", lun),
-                            fmt::format("{} carries VMs of both sites ({}): when the sites lose "
-                                        "each other, one side's data are lost whichever copy wins",
+                            fmt::format("{} holds VMs of both sites ({}): in a network partition, "
+                                        "one site's writes are lost whichever copy survives",
                                         lun, join(parts, "; ")),
                             "Move the VMs of one site to a LUN of their own: " + command});
     }
@@ -228,11 +224,10 @@ void check_converged(const Topology& topology, std::vector<Finding>& findings) {
             findings.push_back(
                 {"isolation-policy-incomplete", Severity::warning,
                  fmt::format("/luns/{}", lun.name),
-                 fmt::format(
-                     "{} is promoted on both sides: keep-home does not hold for it. When the "
-                     "sites lose each other its I/O stands on each side without the "
-                     "quorum, and without a third vote that may be both",
-                     lun.name),
+                 fmt::format("{} is promoted on both sides, so keep-home does not apply to it. In "
+                             "a network partition, its I/O is suspended on each side that lacks "
+                             "quorum, which may be both without a third vote",
+                             lun.name),
                  "Choose \"majority\" with a witness, or give the LUN a target and an address."});
         }
     }
@@ -247,44 +242,43 @@ void check_arbitrated(const Topology& topology, std::vector<Finding>& findings) 
     for (const std::string& url : topology.arbitration.urls) {
         if (url.starts_with("http://")) {
             findings.push_back({"witness-not-authenticated", Severity::warning, "/witness/etcd",
-                                fmt::format("{} is asked without TLS: whoever reaches the wire can "
-                                            "have every host end itself",
+                                fmt::format("{} is accessed without TLS: anyone with access to the "
+                                            "network can make every node self-fence",
                                             url),
                                 "Use https, with \"certificate_file\" and \"key_file\"."});
         }
     }
     if (topology.arbitration.urls.size() == 2) {
         refuse("/witness/etcd",
-               "an etcd of two members stands still when one of them is lost: it is worse than one",
-               "Name one member, or three.");
+               "a two-member etcd cluster stops when either member fails, so it is less available "
+               "than a single member",
+               "Specify one member or three.");
     }
     for (const Node& node : topology.nodes) {
         if (node.remote) {
             refuse(fmt::format("/nodes/{}/remote", node.name),
-                   fmt::format("{} is a remote node and has no arbiter: in a cut the witness could "
-                               "not tell whether it lives",
+                   fmt::format("{} is a remote node and has no arbiter: in a network partition, "
+                               "the witness could not tell whether it is running",
                                node.name),
                    "Make it a member, or choose another policy.");
         }
     }
     for (const Vm& vm : topology.vms) {
         if (vm.luns.empty()) {
-            refuse(
-                fmt::format("/vms/{}", vm.name),
-                fmt::format("{} has no LUN: when the sites lose each other it would run in both, "
-                            "for only LUNs are kept apart",
-                            vm.name),
-                "Name its \"luns\", or use \"majority\".");
+            refuse(fmt::format("/vms/{}", vm.name),
+                   fmt::format("{} has no LUN: in a network partition, it would run in both sites, "
+                               "because only LUNs are arbitrated",
+                               vm.name),
+                   "Specify its \"luns\", or use \"majority\".");
         }
     }
     for (const Lun& lun : topology.luns) {
         if (lun.converged()) {
-            refuse(
-                fmt::format("/luns/{}", lun.name),
-                fmt::format("{} is promoted on both sides: when they lose each other one of them "
-                            "goes on, and guests on the other stand still",
-                            lun.name),
-                "Give the LUN a target and an address, or use \"majority\".");
+            refuse(fmt::format("/luns/{}", lun.name),
+                   fmt::format("{} is promoted on both sides: in a network partition, one side "
+                               "continues and I/O is suspended on the other",
+                               lun.name),
+                   "Give the LUN a target and an address, or use \"majority\".");
         }
     }
 }
@@ -293,10 +287,10 @@ void check_policy(const Topology& topology, std::vector<Finding>& findings) {
     if (topology.policy.isolation == Isolation::keep_home) {
         if (topology.witness.empty()) {
             findings.push_back({"no-third-vote", Severity::notice, "/witness",
-                                "without a third vote the loss of a whole site needs an operator's "
+                                "without a third vote, site failover requires an operator to run "
                                 "\"twinsite go-live SITE\"",
-                                "Accept that, or choose the isolation policy majority, with a "
-                                "witness and watchdogs."});
+                                "For automatic site failover, choose the isolation policy "
+                                "\"majority\" or \"arbitrated\", with a witness and watchdogs."});
             check_converged(topology, findings);
         }
         return;
@@ -304,13 +298,13 @@ void check_policy(const Topology& topology, std::vector<Finding>& findings) {
     const std::string policy(to_string(topology.policy.isolation));
     const bool arbitrated = topology.policy.isolation == Isolation::arbitrated;
     if (arbitrated ? topology.arbitration.urls.empty() : topology.witness.empty()) {
-        findings.push_back({"isolation-policy-incomplete", Severity::error, "/witness",
-                            fmt::format("isolation \"{}\" needs a witness: without it neither "
-                                        "side gets the quorum",
-                                        policy),
-                            fmt::format("Add \"witness\": {{\"{}\": ...}} at a third place, or "
-                                        "use \"keep-home\".",
-                                        arbitrated ? "etcd" : "address")});
+        findings.push_back(
+            {"isolation-policy-incomplete", Severity::error, "/witness",
+             fmt::format("isolation \"{}\" needs a witness: otherwise neither site has quorum in a "
+                         "network partition",
+                         policy),
+             fmt::format("Add \"witness\": {{\"{}\": ...}} at a third site, or use \"keep-home\".",
+                         arbitrated ? "etcd" : "address")});
     }
     if (arbitrated) {
         check_arbitrated(topology, findings);
@@ -319,18 +313,17 @@ void check_policy(const Topology& topology, std::vector<Finding>& findings) {
         if (node.remote && !arbitrated) {
             findings.push_back(
                 {"remote-node-needs-power", Severity::warning, fmt::format("/nodes/{}", node.name),
-                 fmt::format("{} is a remote node and does not end itself: when {} is lost with "
-                             "its PDUs, the VMs that ran on it wait for an operator",
+                 fmt::format("{} is a remote node and cannot self-fence: if {} fails together with "
+                             "its PDUs, the node's VMs wait for an operator",
                              node.name, node.site),
-                 "Accept that, and give VMs that cannot wait a member as their \"host\"."});
+                 "Set \"host\" to a cluster member for VMs that need automatic site failover."});
         } else if (node.watchdog.empty() && !node.remote) {
-            findings.push_back(
-                {"isolation-policy-incomplete", Severity::error,
-                 fmt::format("/nodes/{}", node.name),
-                 fmt::format("isolation \"{}\" needs a watchdog: {} would not end itself when "
-                             "its site loses the quorum",
-                             policy, node.name),
-                 "Add \"watchdog\": \"/dev/watchdog\", or use \"keep-home\"."});
+            findings.push_back({"isolation-policy-incomplete", Severity::error,
+                                fmt::format("/nodes/{}", node.name),
+                                fmt::format("isolation \"{}\" needs a watchdog: {} could not "
+                                            "self-fence when its site loses quorum",
+                                            policy, node.name),
+                                "Add \"watchdog\": \"/dev/watchdog\", or use \"keep-home\"."});
         }
     }
     for (const Lun& lun : topology.luns) {

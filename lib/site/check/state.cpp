@@ -31,8 +31,8 @@ void check_nodes(const Topology& topology, const ClusterState& state,
                      ? fmt::format("{} has no attribute \"site\": nodes without it count as one "
                                    "site",
                                    node.name)
-                     : fmt::format("{} says site={}, the topology says {}", node.name, site->second,
-                                   node.site),
+                     : fmt::format("{} has site={}, but the topology specifies {}", node.name,
+                                   site->second, node.site),
                  "Run \"twinsite apply\"."});
         }
     }
@@ -58,8 +58,8 @@ void check_health(const ClusterState& state, std::vector<Finding>& findings) {
                  fmt::format("its health is {}: {}", printable(level->second),
                              reason == live.attributes.end() ? "no reason is given"
                                                              : printable(reason->second, 200)),
-                 fmt::format("On {}, \"twinsited status\" says more. After the repair: \"systemctl "
-                             "reload twinsited\".",
+                 fmt::format("Run \"twinsited status\" on {} for details. After the repair, run "
+                             "\"systemctl reload twinsited\".",
                              live.name)});
         }
     }
@@ -86,8 +86,8 @@ void check_versions(const ClusterState& state, std::vector<Finding>& findings) {
         {"mixed-versions", Severity::warning, "/nodes",
          fmt::format("the nodes run different versions of Pacemaker (feature set {})",
                      join(groups, "; ")),
-         "Finish the upgrade, node by node. Until then change nothing else: an older node may be "
-         "refused when it comes back."});
+         "Finish the rolling upgrade before making other changes: an older node may be unable to "
+         "rejoin."});
 }
 
 /// "Primary@1700000000,Secondary@1700000100": "Primary since 2023-11-14 22:13:20, Secondary ...".
@@ -108,7 +108,7 @@ std::string role_story(std::string_view changes) {
 std::string split_story(const std::string& node, const std::string& marker) {
     const auto said = parse_split_marker(marker);
     if (!said) {
-        return node + " does not say what it wrote";
+        return node + " has not reported what it wrote";
     }
     std::vector<std::string> more;
     if (!said->ancestor.empty()) {
@@ -144,7 +144,7 @@ void check_mirror(const LunEntry& lun, const ClusterState& state, std::vector<Fi
     if (lun.tiebreaker_missing) {
         findings.push_back(
             {"tiebreaker-missing", Severity::warning, mirror_id(name),
-             fmt::format("the tiebreaker of {} does not run on {}: if the promoted copy is lost "
+             fmt::format("the tiebreaker of {} is not running on {}: if the promoted copy fails "
                          "now, the other one waits for \"twinsite go-live\"",
                          name, lun.lun->mirror.tiebreaker),
              "Bring that node back; \"crm_mon -1\" shows whether its start failed."});
@@ -157,10 +157,10 @@ void check_mirror(const LunEntry& lun, const ClusterState& state, std::vector<Fi
         findings.push_back(
             {"mirror-degraded", Severity::warning, mirror_id(name),
              fmt::format("the copy of {} on {}: {}{}", name, copy.node, to_string(copy.state),
-                         copy.running ? "" : "; the mirror does not run there"),
-             fmt::format("Look at \"drbdadm status {}\" on {}; the site that holds the other copy "
-                         "must not be lost now.",
-                         name, copy.node)});
+                         copy.running ? "" : "; the mirror is not running there"),
+             fmt::format(
+                 "Check \"drbdadm status {}\" on {}, and keep the site with the other copy online.",
+                 name, copy.node)});
         break;
     }
 }
@@ -178,7 +178,7 @@ std::vector<Finding> check_state(const Topology& topology, const ClusterState& s
             findings.push_back(
                 {"lun-away-from-home", Severity::warning, lun_group_id(lun.lun->name),
                  lun.promoted_on.empty()
-                     ? fmt::format("{} is promoted nowhere; its home is {}", lun.lun->name,
+                     ? fmt::format("{} is not promoted on any node; its home is {}", lun.lun->name,
                                    lun.lun->home)
                      : fmt::format("{} is promoted on {} ({}); its home is {}", lun.lun->name,
                                    lun.promoted_on,
@@ -193,19 +193,19 @@ std::vector<Finding> check_state(const Topology& topology, const ClusterState& s
             findings.push_back(
                 {"vm-away-from-home", Severity::warning, vm_id(vm.vm->name),
                  vm.node.empty()
-                     ? fmt::format("{} does not run; its home is {}", vm.vm->name, vm.vm->home)
+                     ? fmt::format("{} is not running; its home is {}", vm.vm->name, vm.vm->home)
                      : fmt::format("{} {} on {}; its home is {}", vm.vm->name,
                                    vm.place == Place::unknown ? "was last seen" : "runs", vm.node,
                                    vm.vm->home),
                  how_it_returns(topology, map, vm)});
         }
         if (vm.apart) {
-            findings.push_back({"vm-and-lun-apart", Severity::warning, vm_id(vm.vm->name),
-                                fmt::format("{} runs in {}, its LUN is in the other site: if the "
-                                            "sites lose each other now, it stands still",
-                                            vm.vm->name, vm.site),
-                                "See why the host of that site does not take it: room, failures, "
-                                "standby."});
+            findings.push_back(
+                {"vm-and-lun-apart", Severity::warning, vm_id(vm.vm->name),
+                 fmt::format("{} runs in {}, but its LUN is in the other site: a network partition "
+                             "would suspend its I/O",
+                             vm.vm->name, vm.site),
+                 "Check the hosts in the LUN's site for capacity, failures and standby."});
         }
     }
     return findings;
@@ -221,9 +221,8 @@ std::vector<Finding> check_drbd_version(const Topology& topology, const std::str
                 {"drbd-version-mismatch", Severity::error, mirror_id(lun.name),
                  fmt::format("{} runs DRBD {}, and the topology's file for {} is written for {}",
                              node, loaded, lun.name, lun.mirror.drbd),
-                 fmt::format("Write \"drbd\": \"{}\" into the LUN's \"mirror\" when both nodes run "
-                             "it; in the middle of an upgrade each node needs the file of its own "
-                             "version.",
+                 fmt::format("Set \"drbd\": \"{}\" in the LUN's \"mirror\" once both nodes run it; "
+                             "during an upgrade, each node needs the file for its own version.",
                              loaded)});
         }
     }
@@ -237,10 +236,10 @@ std::vector<Finding> check_mirror_options(const Topology& topology, const Mirror
         if (live != fencing.end() && live->second != drbd_fencing(lun)) {
             findings.push_back(
                 {"drbd-policy-mismatch", Severity::error, mirror_id(lun.name),
-                 fmt::format("DRBD runs {} with fencing {}: a side that loses the other goes on "
-                             "writing before it is known that nobody takes over, and those writes "
-                             "can be lost. It needs {}",
-                             lun.name, live->second, drbd_fencing(lun)),
+                 fmt::format(
+                     "DRBD runs {} with fencing {}: a disconnected Primary continues writing "
+                     "before a takeover is ruled out, and those writes can be lost. It needs {}",
+                     lun.name, live->second, drbd_fencing(lun)),
                  fmt::format("Write /etc/drbd.d/{}.res with \"twinsite render --format drbd\" and "
                              "run \"drbdadm adjust {}\" on both nodes.",
                              lun.name, lun.name)});

@@ -38,13 +38,13 @@ std::string with_outlets(const Topology& topology, const Names& names) {
 
 std::string votes_words(const std::optional<Quorum>& quorum) {
     if (!quorum) {
-        return "this part of the cluster has no quorum";
+        return "this partition has no quorum";
     }
     if (quorum->total_votes >= quorum->needed_votes && quorum->options.wait_for_all) {
         return fmt::format("Corosync has {} of {} votes and waits for all (wait_for_all)",
                            quorum->total_votes, quorum->expected_votes);
     }
-    return fmt::format("{} of {} votes are here, {} are needed", quorum->total_votes,
+    return fmt::format("{} of {} votes are present, {} are needed", quorum->total_votes,
                        quorum->expected_votes, quorum->needed_votes);
 }
 
@@ -55,18 +55,19 @@ Finding waits_for_votes(const Topology& topology, const Names& missing,
         all.emplace_back("witness");
     }
     if (all.empty()) {
-        return waits("quorum",
-                     fmt::format("nothing is started or taken over: {}, though every node is a "
-                                 "member",
-                                 votes_words(quorum)),
-                     "See \"corosync-quorumtool -s\".");
+        return waits(
+            "quorum",
+            fmt::format("resources cannot start or fail over: {}, although every node is a member",
+                        votes_words(quorum)),
+            "See \"corosync-quorumtool -s\".");
     }
-    return waits("quorum",
-                 fmt::format("nothing is started or taken over: {}. Missing: {}",
-                             votes_words(quorum), join(all, ", ")),
-                 fmt::format("It goes on by itself when enough of them are back. If they surely "
-                             "have no power, look at {}: {} shows what would be lost.",
-                             with_outlets(topology, all), go_live_without(all)));
+    return waits(
+        "quorum",
+        fmt::format("resources cannot start or fail over: {}. Missing: {}", votes_words(quorum),
+                    join(all, ", ")),
+        fmt::format("Recovery continues automatically when enough of them return. Otherwise verify "
+                    "that the power is off for {}: {} shows what would be lost.",
+                    with_outlets(topology, all), go_live_without(all)));
 }
 
 /// A LUN that is promoted nowhere because the copy that is away may be newer.
@@ -84,13 +85,13 @@ void waits_for_copies(const Topology& topology, const ClusterState& state, const
             state.resource(mirror_id(lun.lun->name)) == nullptr) {
             continue;
         }
-        findings.push_back(waits(
-            mirror_id(lun.lun->name),
-            fmt::format("{} waits for {}: the copy there may be newer than the one on {}",
-                        lun.lun->name, join(away, " and "), join(here, " and ")),
-            fmt::format("Start {}; the copies compare themselves. If it does not come back, {} "
-                        "shows what would be lost.",
-                        join(away, " and "), go_live_without(away))));
+        findings.push_back(
+            waits(mirror_id(lun.lun->name),
+                  fmt::format("{} waits for {}: the copy there may be newer than the one on {}",
+                              lun.lun->name, join(away, " and "), join(here, " and ")),
+                  fmt::format("Start {}; the copies then resynchronize automatically. If it cannot "
+                              "be started, {} shows what would be lost.",
+                              join(away, " and "), go_live_without(away))));
     }
 }
 
@@ -136,15 +137,15 @@ std::vector<Finding> check_waiting(const Topology& topology, const ClusterState&
         return findings; // nothing else is decided before
     }
     for (const std::string& name : unclean) {
-        findings.push_back(
-            waits(name,
-                  fmt::format("what ran on {0} waits until it is proven that {0} is off{1}", name,
-                              only_bmc_proves(topology, *topology.node(name))
-                                  ? "; its BMC is silent if it has lost its power"
-                                  : ""),
-                  fmt::format("Pacemaker switches it off: {}. While that fails (\"pcs stonith "
-                              "history\") and you saw that it has no power: {}.",
-                              with_outlets(topology, {name}), go_live_without({name}))));
+        findings.push_back(waits(
+            name,
+            fmt::format("the resources of {0} cannot be recovered until {0} is fenced{1}", name,
+                        only_bmc_proves(topology, *topology.node(name))
+                            ? "; its BMC is unreachable if it has lost power"
+                            : ""),
+            fmt::format("Pacemaker is fencing {}. If that keeps failing (\"pcs stonith history\") "
+                        "and you have verified that the power is off, run {}.",
+                        with_outlets(topology, {name}), go_live_without({name}))));
     }
     if (unclean.empty()) {
         waits_for_copies(topology, state, missing, findings);

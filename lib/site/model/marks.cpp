@@ -70,7 +70,7 @@ std::vector<Finding> check_marks(const Topology& topology, const Xml& cib) {
             continue;
         }
         Finding finding{"vm-disk-busy", Severity::warning, vm_id(vm.name),
-                        fmt::format("the move of a disk of {} is not finished", vm.name),
+                        fmt::format("a disk move of {} is not finished", vm.name),
                         fmt::format("Unless it is still running, run \"{}\".",
                                     printable(mark[finish_with], 400))};
         if (mark.contains(vm_attribute::start_refused)) {

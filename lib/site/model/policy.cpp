@@ -87,23 +87,24 @@ void check_isolation(const Topology& topology, const IsolationOptions& live,
         if (waited != 0) {
             findings.push_back(mismatch(
                 "stonith-watchdog-timeout",
-                keep_home ? "nodes end themselves without quorum, but keep-home lets them go on"
-                          : "Pacemaker takes a node for dead after a time, but under arbitrated it "
-                            "may live beyond a cut: only the witness knows"));
+                keep_home
+                    ? "nodes self-fence without quorum, but keep-home requires them to keep running"
+                    : "Pacemaker assumes that a node has self-fenced after this timeout, but under "
+                      "arbitrated it may still be running in another partition"));
         }
         return;
     }
     const std::int64_t needed = times(topology).watchdog_timeout_seconds();
     if (waited == 0) {
-        findings.push_back(mismatch("stonith-watchdog-timeout",
-                                    "nodes do not end themselves without quorum, but majority "
-                                    "relies on it"));
+        findings.push_back(
+            mismatch("stonith-watchdog-timeout",
+                     "nodes do not self-fence without quorum, but majority relies on it"));
     } else if (!waited || *waited < needed * 1'000) {
-        findings.push_back(mismatch(
-            "stonith-watchdog-timeout",
-            fmt::format("the side with the quorum waits {} for the other to end itself, which can "
-                        "take {} s: VMs could run on both",
-                        watchdog, needed)));
+        findings.push_back(
+            mismatch("stonith-watchdog-timeout",
+                     fmt::format("the partition with quorum waits {} for the other to self-fence, "
+                                 "which can take {} s: VMs could run on both sides",
+                                 watchdog, needed)));
     }
 }
 

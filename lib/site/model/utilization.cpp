@@ -89,16 +89,15 @@ std::string remedy_for(const Unoffered& unoffered) {
         parameters.push_back(fmt::format("autoset_utilization_{}=false", name));
     }
     const std::string id = printable(unoffered.resource);
-    return fmt::format("Remove them (\"crm_resource --resource {} --utilization --delete-parameter "
-                       "{}\", the same for each); VirtualDomain sets them again unless it is told "
-                       "not to: \"pcs resource update {} {}\".",
-                       id, printable(unoffered.names.front()), id,
-                       printable(join(parameters, " "), 200));
+    return fmt::format(
+        "Remove each of them (\"crm_resource --resource {} --utilization --delete-parameter {}\"), "
+        "and prevent VirtualDomain from setting them again: \"pcs resource update {} {}\".",
+        id, printable(unoffered.names.front()), id, printable(join(parameters, " "), 200));
 }
 
 std::string to_text(const Unoffered& unoffered) {
-    return fmt::format("{}: its utilization {} is more than any node offers; Pacemaker stops it, "
-                       "and starts it nowhere",
+    return fmt::format("{}: its utilization {} is more than any node offers; Pacemaker stops it "
+                       "and cannot start it",
                        printable(unoffered.resource), printable(join(unoffered.names, ", "), 200));
 }
 

@@ -113,7 +113,8 @@ bool NormalLoad::place_local(const std::vector<const Vm*>& vms, std::vector<Room
             report.packing = Packing::impossible;
             report.reason =
                 best == nullptr
-                    ? fmt::format("{} runs on no other host: none has a copy of its LUN", vm->name)
+                    ? fmt::format("{} cannot run on another host: none has a copy of its LUN",
+                                  vm->name)
                     : fmt::format("{} needs {} MiB on {}, which has the other copy of its LUN and "
                                   "{} MiB left",
                                   vm->name, vm->memory_mib, best->node->name,

@@ -16,7 +16,7 @@ namespace twinsite::site {
 
 namespace {
 
-constexpr const char* gives_way = "it gives way to VMs of higher priority";
+constexpr const char* gives_way = "it is displaced by VMs of higher priority";
 
 bool contains(const std::vector<std::string>& names, const std::string& name) {
     return std::find(names.begin(), names.end(), name) != names.end();
@@ -114,10 +114,9 @@ void VmPlacement::place(const std::vector<std::size_t>& group) {
         start(at);
     }
     if (contested_ && group.size() > 1) {
-        outcome_.remarks.push_back(
-            fmt::format("There is not room for all VMs of priority {}: which of them give way is "
-                        "Pacemaker's choice and may differ from this.",
-                        topology_.vms[group.front()].priority));
+        outcome_.remarks.push_back(fmt::format("Capacity is insufficient for all VMs of priority "
+                                               "{}: Pacemaker may choose different ones to stop.",
+                                               topology_.vms[group.front()].priority));
     }
 }
 
@@ -136,7 +135,7 @@ bool VmPlacement::stays(std::size_t at) {
     const std::string host = outcome_.vms[at].from;
     std::string why = why_unreached(host, vm);
     if (!why.empty() && keeps_to_lun(vm)) {
-        settle(at, VmFate::stops, {}, "its LUN is down, and without overflow it stops with it");
+        settle(at, VmFate::stops, {}, "its LUN is down and overflow is disabled");
         return true;
     }
     const bool elsewhere = why.empty() ? wanted_site(vm, storage_of(vm)) != site_of_.at(host)
@@ -168,7 +167,7 @@ void VmPlacement::move(std::size_t at) {
         if (wanted != here) {
             why = topology_.policy.vm_follows_lun && !reach_.is_local(vm)
                       ? fmt::format("follows its LUN to {}", wanted)
-                      : fmt::format("goes home to {}", wanted);
+                      : fmt::format("fails back to {}", wanted);
         }
         return settle(at, VmFate::migrates, better, std::move(why));
     }
@@ -178,10 +177,12 @@ void VmPlacement::move(std::size_t at) {
                       fmt::format("no host of {} with {} MiB left", wanted, vm.memory_mib));
     }
     if (memory_.fits(host, vm)) {
-        return settle(at, VmFate::stays, host,
-                      reach_.is_local(vm)
-                          ? fmt::format("no host of {} has room", wanted)
-                          : fmt::format("no host of {} has room; it uses the far path", wanted));
+        return settle(
+            at, VmFate::stays, host,
+            reach_.is_local(vm)
+                ? fmt::format("no host of {} has capacity", wanted)
+                : fmt::format("no host of {} has capacity; its I/O crosses the inter-site link",
+                              wanted));
     }
     const std::string elsewhere = room_beside(wanted, vm, host);
     if (!elsewhere.empty()) {
@@ -218,7 +219,7 @@ void VmPlacement::start(std::size_t at) {
                                   vm.memory_mib, host.empty() ? ", even when nothing fails" : ""));
     }
     settle(at, VmFate::restarts, better,
-           host.empty() ? "it finds room now" : fmt::format("{} is dead", host));
+           host.empty() ? "capacity is now available" : fmt::format("{} has failed", host));
 }
 
 std::string VmPlacement::why_it_cannot_start(std::size_t at, std::string_view storage) {
@@ -232,7 +233,7 @@ std::string VmPlacement::why_it_cannot_start(std::size_t at, std::string_view st
     const std::string& host = outcome_.vms[at].from;
     if (!host.empty() && partitions_.standing(storage, host) == Standing::unproven) {
         outcome_.needs_go_live = true;
-        return fmt::format("{} is not proven dead", host);
+        return fmt::format("{} is not confirmed as fenced", host);
     }
     return {};
 }
@@ -271,13 +272,13 @@ std::string VmPlacement::why_unreached(std::string_view host, const Vm& vm) cons
         const auto& stands_on = placed.stands_on;
         const bool here = std::find(stands_on.begin(), stands_on.end(), host) != stands_on.end();
         if (here || (!reach_.is_converged(lun) && !stands_on.empty())) {
-            return "I/O stands until the other side is fenced";
+            return "I/O is suspended until the other side is fenced";
         }
     }
     if (reach_.is_local(vm)) {
         return opens(host, vm) ? "" : "its LUN is not promoted on its host";
     }
-    return partitions_.together(host, storage) ? "" : "its LUN is in the other part";
+    return partitions_.together(host, storage) ? "" : "its LUN is in the other partition";
 }
 
 /// Whether each converged LUN of the VM can be written on HOST.

@@ -48,8 +48,8 @@ private:
             if (failure_.nodes.contains(node.name) && !failure_.unpowered.contains(node.name) &&
                 only_bmc_proves(topology_, node)) {
                 outcome_.remarks.push_back(
-                    fmt::format("{0} is dead by the word of its BMC, which is silent when {0} has "
-                                "lost its power: try \"--fail power:{0}\".",
+                    fmt::format("{0} is fenced through its BMC, which is unreachable if {0} loses "
+                                "power: try \"--fail power:{0}\".",
                                 node.name));
             }
         }
@@ -119,7 +119,7 @@ private:
         }
         for (const Replica& peer : lun.replicas()) {
             if (partitions_.standing(mine.node, peer.node) == Standing::unproven) {
-                return fmt::format("{} is not proven dead", peer.node);
+                return fmt::format("{} is not confirmed as fenced", peer.node);
             }
         }
         return has_drbd_quorum(lun, mine)
@@ -135,8 +135,8 @@ private:
         const std::vector<Replica> copies = by_preference(lun);
         if (copies.size() > 2 && site_of_.at(copies[1].node) == lun.home) {
             outcome_.remarks.push_back(fmt::format(
-                "{} has two copies at home; this assumes that the one on {} is promoted.", lun.name,
-                copies.front().node));
+                "{} has two copies in its home site; this assumes that the one on {} is promoted.",
+                lun.name, copies.front().node));
         }
         if (!copies.empty() && copy_works(copies.front())) {
             go_on(lun, copies, out);
@@ -168,7 +168,7 @@ private:
         if (other != copies.end()) {
             out.promoted_on.push_back(other->node);
             out.divergence = "conflict";
-            out.reason = fmt::format("{} was declared dead, but lives", home.node);
+            out.reason = fmt::format("{} was declared dead, but is still running", home.node);
         }
     }
 
@@ -189,7 +189,7 @@ private:
                 out.promoted_on = {copy.node};
                 out.divergence = direction(lun, copy.node);
                 out.reason = partitions_.alive(home) ? fmt::format("the storage of {} failed", home)
-                                                     : fmt::format("{} is dead", home);
+                                                     : fmt::format("{} has failed", home);
                 break;
             }
         }
@@ -235,7 +235,7 @@ private:
         if (out.promoted_on.empty()) {
             if (!out.stands_on.empty()) {
                 out.fate = LunFate::stands;
-                out.reason = "I/O stands until the other side is fenced";
+                out.reason = "I/O is suspended until the other side is fenced";
                 outcome_.needs_go_live = true;
             }
             return out;
@@ -245,13 +245,15 @@ private:
                         [&](const std::string& node) { return site_of_.at(node) == lun.home; });
         out.fate = at_home ? LunFate::stays : LunFate::moves;
         out.divergence = direction(lun, out.promoted_on.front());
-        out.reason = out.stands_on.empty() ? std::string{}
-                                           : fmt::format("I/O stands on {}, whose side has no "
-                                                         "quorum, until it is fenced",
-                                                         join(out.stands_on, " and "));
+        out.reason =
+            out.stands_on.empty()
+                ? std::string{}
+                : fmt::format(
+                      "I/O is suspended on {}, whose side has no quorum, until it is fenced",
+                      join(out.stands_on, " and "));
         if (out.promoted_on.size() > 1 && out.divergence != "in sync") {
             out.divergence = "conflict";
-            out.reason = "one side was declared dead, but lives";
+            out.reason = "one side was declared dead, but is still running";
         }
         return out;
     }
@@ -276,8 +278,8 @@ Status add_event(const Topology& topology, const std::string& event, Failure& fa
         }
     } else {
         return fail(ErrorKind::invalid_config,
-                    fmt::format("\"{}\" is no failure; use node:NAME, power:NAME, site:NAME, "
-                                "storage:NAME or link",
+                    fmt::format("\"{}\" is not a valid failure; use node:NAME, power:NAME, "
+                                "site:NAME, storage:NAME or link",
                                 printable(event)));
     }
     if (std::find(known.begin(), known.end(), name) == known.end()) {

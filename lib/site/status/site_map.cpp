@@ -14,9 +14,10 @@ namespace {
 
 /// Until an admin asks for it, as docs/admin/site-affinity.md tells.
 std::string send_home(const Policy& policy) {
-    return fmt::format("To send all home write \"failback\": \"automatic\", run \"twinsite apply "
-                       "--yes --wait 600\", then write {} again and run \"twinsite apply --yes\".",
-                       policy.failback == Failback::window ? "the window" : "\"manual\"");
+    return fmt::format(
+        "To fail back all resources, set \"failback\": \"automatic\", run \"twinsite apply --yes "
+        "--wait 600\", then restore {} and run \"twinsite apply --yes\".",
+        policy.failback == Failback::window ? "the window" : "\"manual\"");
 }
 
 const LunEntry* lun_away(const SiteMap& map, const Vm& vm) {
@@ -299,7 +300,7 @@ std::string missing_in(const SiteMap& map) {
             }
         }
         if (lun.tiebreaker_missing) {
-            return fmt::format("{}: its tiebreaker does not run", lun.lun->name);
+            return fmt::format("{}: its tiebreaker is not running", lun.lun->name);
         }
         if (!lun.fault.empty()) {
             return fmt::format("{}: {}", lun.lun->name, lun.fault);
@@ -318,7 +319,8 @@ std::string how_it_returns(const Topology& topology, const LunEntry& lun) {
     const Policy& policy = topology.policy;
     // Where it is promoted nowhere nothing holds it, and a converged one is promoted on both sides.
     if (policy.failback == Failback::automatic || lun.promoted_on.empty() || lun.lun->converged()) {
-        return "It returns by itself when its home copy is up to date; see the mirror's state.";
+        return "It fails back automatically when its home copy is up to date; see the mirror's "
+               "state.";
     }
     if (policy.failback == Failback::window) {
         return fmt::format("It returns in the failback window {}, when its home copy is up to "
@@ -333,8 +335,8 @@ std::string how_it_returns(const Topology& topology, const SiteMap& map, const V
     const bool follows = follows_a_lun(topology, *vm.vm);
     const LunEntry* away = lun_away(map, *vm.vm);
     if (policy.failback == Failback::automatic || vm.node.empty() || (follows && away == nullptr)) {
-        return "It returns by itself when its LUN and a host are there; see \"crm_mon -1\" for "
-               "failures.";
+        return "It fails back automatically when its LUN and a host are available; see \"crm_mon "
+               "-1\" for failures.";
     }
     if (policy.failback == Failback::window && !policy.vm_follows_lun) {
         return fmt::format("It returns in the failback window {}; see \"crm_mon -1\" for failures.",

@@ -59,7 +59,7 @@ public:
         for (std::size_t i = 0; i < map_.sites.size(); ++i) {
             site(map_.sites[i]);
         }
-        out_ += "</div>\n<p><small>The colour is the home:";
+        out_ += "</div>\n<p><small>Colours show the home site:";
         for (const std::string& name : map_.sites) {
             out_ += fmt::format(" <span class=\"vm {}\">{}</span>", page::colour(map_, name),
                                 escape_markup(name));
@@ -110,7 +110,7 @@ private:
                 (entry.place == Place::beyond ? beyond : stopped) += page::vm_box(map_, entry);
             }
         }
-        out_ += beyond.empty() ? "" : "<h3>going on there</h3>" + beyond;
+        out_ += beyond.empty() ? "" : "<h3>running in the other partition</h3>" + beyond;
         out_ += stopped.empty() ? "" : "<h3 class=\"bad\">not running</h3>" + stopped;
         out_ += "</section>\n";
     }
@@ -146,10 +146,10 @@ private:
 
     /// If the sites lost each other now: the direction in which each LUN diverges.
     void preview() {
-        out_ += page::part("preview", "If the sites lose each other now") +
+        out_ += page::part("preview", "If the inter-site link fails now") +
                 "<table><tr><th>LUN</th><th>resync</th><th>VMs</th></tr>\n";
         for (const LunEntry& lun : map_.luns) {
-            std::string direction = "<span class=\"bad\">nobody writes</span>";
+            std::string direction = "<span class=\"bad\">not promoted</span>";
             for (const std::string& site : map_.sites) {
                 if (!lun.site.empty() && site != lun.site) {
                     direction =
@@ -166,7 +166,7 @@ private:
             }
             out_ += fmt::format("<tr><td>{}</td><td>{}</td><td class=\"bad\">{}</td></tr>\n",
                                 escape_markup(lun.lun->name), direction,
-                                still.empty() ? "" : "stand still:" + still);
+                                still.empty() ? "" : "I/O suspended:" + still);
         }
         out_ += "</table></section>\n";
     }
@@ -194,11 +194,11 @@ std::string to_html(const SiteMap& map, const std::vector<Finding>& findings) {
 }
 
 std::string failure_to_html(std::string_view reason, std::string_view seen_at) {
-    return fmt::format("{}<main><h1>Cluster: <span class=\"bad\">not known</span></h1>\n"
-                       "<p>As of {}, this node cannot say how the cluster is: {}</p>\n"
-                       "<p>Look at the page of another node, or run \"twinsite status\".</p>\n"
-                       "</main></body></html>\n",
-                       head("Cluster not known"), escape_markup(seen_at), escape_markup(reason));
+    return fmt::format(
+        "{}<main><h1>Cluster: <span class=\"bad\">not known</span></h1>\n<p>As of {}, this node "
+        "cannot determine the cluster state: {}</p>\n<p>Open this page on another node, or run "
+        "\"twinsite status\".</p>\n</main></body></html>\n",
+        head("Cluster state unknown"), escape_markup(seen_at), escape_markup(reason));
 }
 
 } // namespace twinsite::site
@@ -293,7 +293,7 @@ std::vector<Loss> losses(const SiteMap& map) {
 }
 
 std::string capacity(const SiteMap& map) {
-    std::string out = part("capacity", "If one of these is lost") + "<div class=\"sites\">\n";
+    std::string out = part("capacity", "Failover capacity") + "<div class=\"sites\">\n";
     const std::vector<Loss> all = losses(map);
     for (const std::string& site : map.sites) {
         out += "<div>";
@@ -302,8 +302,8 @@ std::string capacity(const SiteMap& map) {
         }
         out += "</div>\n";
     }
-    return out + "</div><p><small>Sums only; twinsite check proves that each VM finds a host."
-                 "</small></p></section>\n";
+    return out + "</div><p><small>These are totals; twinsite check verifies that each VM fits on a "
+                 "host.</small></p></section>\n";
 }
 
 } // namespace twinsite::site::page

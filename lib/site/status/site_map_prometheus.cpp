@@ -22,7 +22,7 @@ std::string votes_and_links(const SiteMap& map) {
         return out; // unknown is no number
     }
     const Quorum& quorum = *map.quorum;
-    head(out, "ha_cluster_corosync_quorate", "1 when Corosync has the quorum");
+    head(out, "ha_cluster_corosync_quorate", "1 when Corosync has quorum");
     out += fmt::format("ha_cluster_corosync_quorate {}\n", quorum.quorate ? 1 : 0);
     head(out, "ha_cluster_corosync_quorum_votes", "Corosync's votes");
     for (const auto& [type, votes] :
@@ -90,10 +90,10 @@ std::string mirrors(const SiteMap& map) {
             out += values;
         }
     };
-    add("ha_cluster_twinsite_lun_behind_kib", "What the other copy does not have yet", behind);
-    add("ha_cluster_twinsite_lun_verified_timestamp_seconds", "When both copies were compared last",
-        verified);
-    add("ha_cluster_twinsite_lun_pool_used_percent", "How full the thin pool below the copy is",
+    add("ha_cluster_twinsite_lun_behind_kib", "Data not yet replicated to the peer", behind);
+    add("ha_cluster_twinsite_lun_verified_timestamp_seconds",
+        "Time of the last online verification", verified);
+    add("ha_cluster_twinsite_lun_pool_used_percent", "Usage of the thin pool that holds the copy",
         pools);
     return out;
 }
@@ -101,7 +101,7 @@ std::string mirrors(const SiteMap& map) {
 std::string headroom(const SiteMap& map) {
     std::string out;
     head(out, "ha_cluster_twinsite_headroom_mib",
-         "Memory that is left when the site or host is lost; below 0 not all VMs fit");
+         "Memory left after a failure of the site or host; negative if not all VMs fit");
     for (const page::Loss& loss : page::losses(map)) {
         out += fmt::format("ha_cluster_twinsite_headroom_mib{{lost=\"{}\",kind=\"{}\"}} {}\n",
                            prometheus_label(loss.host.empty() ? loss.site : loss.host),
@@ -114,10 +114,10 @@ std::string headroom(const SiteMap& map) {
 
 std::string to_prometheus(const SiteMap& map, const std::vector<Finding>& findings) {
     std::string out;
-    head(out, "ha_cluster_twinsite_quorate", "1 when this part of the cluster has the quorum");
+    head(out, "ha_cluster_twinsite_quorate", "1 when this partition has quorum");
     out += fmt::format("ha_cluster_twinsite_quorate {}\n", map.quorate ? 1 : 0);
     out += votes_and_links(map);
-    head(out, "ha_cluster_twinsite_node_online", "1 when the node takes part");
+    head(out, "ha_cluster_twinsite_node_online", "1 when the node is online");
     for (const NodeEntry& node : map.nodes) {
         out += fmt::format("ha_cluster_twinsite_node_online{{node=\"{}\",site=\"{}\"}} {}\n",
                            prometheus_label(node.node->name), prometheus_label(node.node->site),

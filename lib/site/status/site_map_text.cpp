@@ -46,7 +46,7 @@ void add_fault(const std::string& fault, Row& row) {
 void add_lun(const SiteMap& map, const LunEntry& lun, std::vector<Row>& rows) {
     Row row{{"LUN"}, {lun.lun->name}};
     if (lun.place == Place::beyond) {
-        rows.push_back({{"LUN"}, {lun.lun->name}, {"goes on beyond the cut"}});
+        rows.push_back({{"LUN"}, {lun.lun->name}, {"continues in the other partition"}});
         return;
     }
     if (lun.promoted_on.empty()) {
@@ -68,7 +68,7 @@ void add_lun(const SiteMap& map, const LunEntry& lun, std::vector<Row>& rows) {
              {fmt::format("copy on {}", copy.node)},
              {fmt::format("{}{}{}", to_string(copy.state),
                           copy.running                    ? ""
-                          : is_beyond_cut(map, copy.node) ? " (beyond the cut)"
+                          : is_beyond_cut(map, copy.node) ? " (in the other partition)"
                                                           : " (mirror not running)",
                           follows ? fmt::format(", {} KiB behind", *lun.behind_kib) : ""),
               good ? Tone::good : Tone::warning}});
@@ -85,7 +85,7 @@ void add_lun(const SiteMap& map, const LunEntry& lun, std::vector<Row>& rows) {
 Row vm_row(const VmEntry& vm) {
     Row row{{"VM"}, {vm.vm->name}};
     if (vm.place == Place::beyond) {
-        row.push_back({"goes on beyond the cut"});
+        row.push_back({"continues in the other partition"});
         return row;
     }
     if (vm.node.empty()) {
@@ -104,7 +104,7 @@ Row vm_row(const VmEntry& vm) {
 /// One line for the votes, one for each link with all its other ends.
 std::string votes_and_links(const SiteMap& map) {
     if (!map.quorum) {
-        return "votes and links: unknown, Corosync does not answer here\n";
+        return "votes and links: unknown, Corosync is unreachable on this node\n";
     }
     std::map<unsigned, std::string> ends;
     for (const Peer& peer : peers_of(map)) {

@@ -71,18 +71,18 @@ std::string leads_sentence(const SiteMap& map) {
 
 /// One vote is enough for a site.
 std::string cut_sentence(const SiteMap& map) {
-    const std::string should = "should the sites lose each other now, ";
+    const std::string should = "if the inter-site link fails now, ";
     if (!map.arbiter->witness) {
-        return should + "a site in which no host reaches the witness ENDS ITSELF";
+        return should + "a site in which no host reaches the witness SELF-FENCES";
     }
     for (const std::string& site : sites_of(map)) {
         if (hosts_where(map, site, [](const auto& host) {
                 return host.lease && host.lead;
             }).empty()) {
-            return should + site + " DOES NOT GO ON: none of its hosts has a vote";
+            return should + site + " CANNOT CONTINUE: none of its hosts has a vote";
         }
     }
-    return should + "both go on";
+    return should + "both sites continue";
 }
 
 template <typename Names>
@@ -131,26 +131,26 @@ std::vector<std::string> arbiter_sentences(const SiteMap& map) {
     }
     const Arbiter& arbiter = *map.arbiter;
     if (!arbiter.answers) {
-        return {"this host's arbiter DOES NOT ANSWER: " + arbiter.reason};
+        return {"this host's arbiter IS UNREACHABLE: " + arbiter.reason};
     }
-    all.push_back(fmt::format("the witness {}: {}", arbiter.witness ? "answers" : "DOES NOT ANSWER",
-                              arbiter.reason));
+    all.push_back(fmt::format("the witness {}: {}",
+                              arbiter.witness ? "is reachable" : "IS UNREACHABLE", arbiter.reason));
     if (arbiter.witness) { // else they are of some time ago
         all.push_back(leases_sentence(map));
         all.push_back(leads_sentence(map));
     }
     if (!arbiter.beyond.empty()) {
-        all.push_back(
-            fmt::format("beyond a cut, going on by themselves: {}", join(arbiter.beyond, ", ")));
+        all.push_back(fmt::format("running independently in the other partition: {}",
+                                  join(arbiter.beyond, ", ")));
     }
     for (const auto& [lun, site] : arbiter.written_alone) {
-        all.push_back(fmt::format("{} is written in {} alone: nobody takes it over should {} die "
-                                  "before both copies are the same again",
+        all.push_back(fmt::format("{} is written only in {}: it cannot fail over if {} fails "
+                                  "before the copies have resynchronized",
                                   lun, site, site));
     }
     if (!arbiter.unproven.empty()) {
-        all.push_back(fmt::format("the witness is new: this host does not take over {} before it "
-                                  "has seen both copies the same",
+        all.push_back(fmt::format("the witness is new: this host cannot take over {} until it has "
+                                  "seen both copies in sync",
                                   join(arbiter.unproven, ", ")));
     }
     if (arbiter.beyond.empty()) {
@@ -185,7 +185,8 @@ std::string witness_cell(const Voter* voter) {
 std::string votes(const SiteMap& map) {
     std::string out = part("votes", "Votes and links");
     if (!map.quorum) {
-        return out + "<p class=\"bad\">Unknown: Corosync does not answer here.</p></section>\n";
+        return out +
+               "<p class=\"bad\">Unknown: Corosync is unreachable on this node.</p></section>\n";
     }
     const bool spare = map.witness.empty() || map.quorum->witness;
     out += fmt::format("<p>{}</p>\n<table><tr><th>node</th><th>links</th>{}</tr>\n",
@@ -258,12 +259,12 @@ void see_beyond_cut(SiteMap& map, std::vector<Finding>& findings) {
         return theirs.contains(finding.where) || finding.code == "fencing-untested" ||
                (finding.code == "mirror-degraded" && apart.contains(finding.where));
     });
-    findings.push_back({"sites-apart", Severity::warning, map.cluster,
-                        fmt::format("the sites do not see each other: {} goes on by itself, and so "
-                                    "does this one",
-                                    fmt::join(sites, ", ")),
-                        "Repair the link. Until both copies of a LUN are the same again, a site "
-                        "that dies is not taken over."});
+    findings.push_back(
+        {"sites-apart", Severity::warning, map.cluster,
+         fmt::format("network partition between the sites: {} and this site continue independently",
+                     fmt::join(sites, ", ")),
+         "Repair the inter-site link. A LUN cannot fail over until its copies have "
+         "resynchronized."});
     sort_findings(findings);
 }
 
@@ -277,12 +278,13 @@ std::optional<std::string> change_may_be_lost(const Arbiter& arbiter, const Clus
     if (apart.empty()) {
         return {};
     }
-    return fmt::format("{} cannot be reached and may change the cluster too, and only one side's "
-                       "changes are kept when the sites meet again; nothing was changed. {}",
-                       fmt::join(apart, ", "),
-                       arbiter.answers ? "Repair the link first."
-                                       : "twinsite-arbiter would know, but does not answer on "
-                                         "this host: start it, or use another host.");
+    return fmt::format(
+        "{} cannot be reached and may also change the configuration, and only one side's changes "
+        "are kept when the sites rejoin; nothing was changed. {}",
+        fmt::join(apart, ", "),
+        arbiter.answers
+            ? "Repair the link first."
+            : "twinsite-arbiter is unreachable on this host: start it, or use another host.");
 }
 
 } // namespace twinsite::site

@@ -131,16 +131,16 @@ std::string wiring(const SiteMap& map) {
         }
     }
     std::string out =
-        part("wiring", "Who writes where") +
+        part("wiring", "Write paths") +
         fmt::format("<div class=\"wire\"><b>{}</b><span></span><b class=\"right\">{}"
                     "</b></div>\n",
                     escape_markup(map.sites.front()), escape_markup(map.sites.back()));
     for (const LunEntry& lun : map.luns) {
         out += wire(map, lun, vms_of[lun.lun->name]);
     }
-    return out + "<p><small>A red line: the VM runs in one site and its LUN is written in the "
-                 "other. A broken arrow: what is written is not known to be on the other copy."
-                 "</small></p></section>\n";
+    return out +
+           "<p><small>A red line marks a VM whose LUN is promoted in the other site. A broken "
+           "arrow marks writes that are not known to be replicated.</small></p></section>\n";
 }
 
 } // namespace twinsite::site::page

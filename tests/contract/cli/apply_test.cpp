@@ -93,7 +93,7 @@ TEST_F(Apply, refuses_a_plan_that_stops_a_running_vm_unless_told_so) {
                "pcs -f cib.xml resource config vm_cyan");
     EXPECT_THAT(run.out, HasSubstr("- resources vm_cyan"));
     EXPECT_THAT(run.out, HasSubstr("INTERRUPTED: vm_cyan: stop on rz2-b"));
-    EXPECT_THAT(run.err, HasSubstr("Add --allow-restarts if that is meant"));
+    EXPECT_THAT(run.err, HasSubstr("Add --allow-restarts to proceed."));
     EXPECT_THAT(run.out, HasSubstr("applied\nrc 0"));
     EXPECT_THAT(run.err, HasSubstr("Unable to find resource 'vm_cyan'")) << run.out;
 }
@@ -165,7 +165,7 @@ TEST_F(Apply, status_leaves_no_old_news_when_it_cannot_look) {
                "echo rc $?; done\n"
                "cat sites.html; ls sites.prometheus");
     EXPECT_TRUE(run.out.starts_with("rc 3\nrc 3\n")) << run.out << run.err;
-    EXPECT_THAT(run.out, HasSubstr("this node cannot say how the cluster is"));
+    EXPECT_THAT(run.out, HasSubstr("this node cannot determine the cluster state: "));
     EXPECT_THAT(run.err, HasSubstr("cannot access 'sites.prometheus'"));
 }
 

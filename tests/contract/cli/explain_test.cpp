@@ -14,8 +14,7 @@ using ::testing::HasSubstr;
 TEST(Explain, says_what_a_code_means_and_what_to_do) {
     const auto said = run_twinsite({"explain", "vm-and-lun-apart"});
     EXPECT_EQ(said.exit_code, 0);
-    EXPECT_THAT(said.out,
-                HasSubstr("vm-and-lun-apart: A VM runs in one site, its LUN in the other"));
+    EXPECT_THAT(said.out, HasSubstr("vm-and-lun-apart: A VM and its LUN run in different sites"));
     EXPECT_THAT(said.out, HasSubstr("What to do:\n"));
 }
 

@@ -67,17 +67,17 @@ TEST_F(GoLive, an_error_half_way_says_what_was_done_and_that_it_may_be_repeated)
     EXPECT_THAT(stopped.err, HasSubstr("no daemon"));
     EXPECT_THAT(
         stopped.err,
-        HasSubstr("Done before that: rz2-a is confirmed as dead; rz2-b is confirmed as dead."));
-    EXPECT_THAT(stopped.err, HasSubstr("Run the same command again"));
+        HasSubstr(". Completed steps: rz2-a is confirmed as dead; rz2-b is confirmed as dead."));
+    EXPECT_THAT(stopped.err, HasSubstr(". Fix the cause and run the same command again"));
     const auto refused = go_live(scratch, "0", "tell stonith_admin 'exit 1'", "--yes");
-    EXPECT_THAT(refused.err, HasSubstr("the fencer was not told of rz2-a"));
-    EXPECT_THAT(refused.err, HasSubstr("Done before that: nothing."));
+    EXPECT_THAT(refused.err, HasSubstr("could not confirm the fencing of rz2-a"));
+    EXPECT_THAT(refused.err, HasSubstr(". Completed steps: nothing."));
 }
 
 TEST_F(GoLive, is_refused_where_the_site_has_quorum_and_fences_by_itself) {
     const auto refused = go_live(scratch, "1", "tell stonith_admin 'exit 0'", "--yes");
     EXPECT_EQ(refused.exit_code, 1);
-    EXPECT_THAT(refused.err, HasSubstr("fences rz2-a, rz2-b by itself: wait"));
+    EXPECT_THAT(refused.err, HasSubstr("fences rz2-a, rz2-b automatically: wait"));
     EXPECT_THAT(refused.out, ::testing::Not(HasSubstr("done:")));
 }
 
@@ -107,7 +107,7 @@ TEST_F(GoLive, status_names_who_is_missing_and_the_command_that_goes_on_without)
     EXPECT_THAT(shown.out, HasSubstr("rz2-a: off at outlets 1 and 2 of pdu-rz2?"));
     const auto neither = play(scratch, "0", "twinsite go-live");
     EXPECT_EQ(neither.exit_code, 2);
-    EXPECT_THAT(neither.err, HasSubstr("what is dead with --without"));
+    EXPECT_THAT(neither.err, HasSubstr("the failed nodes with --without"));
 }
 
 } // namespace

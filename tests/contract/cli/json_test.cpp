@@ -59,7 +59,7 @@ TEST_F(OneDocument, of_a_file_that_is_no_topology) {
     const Json said = answer("sed -i 's/\"memory_mib\"/\"memroy_mib\"/' topology.json; "
                              "twinsite apply --yes");
     EXPECT_FALSE(said["findings"].empty());
-    EXPECT_THAT(said["error"]["message"], HasSubstr("no usable topology"));
+    EXPECT_THAT(said["error"]["message"], HasSubstr("not a valid topology"));
 }
 
 TEST_F(OneDocument, of_a_move) {

@@ -25,11 +25,9 @@ protected:
 TEST_F(Move, changes_cluster_and_file_with_yes_only) {
     const auto run = script("move | tail -1; cmp topology.json old.json && echo untouched\n"
                             "move --yes | tail -3; homes; twinsite plan");
-    EXPECT_THAT(
-        run.out,
-        HasSubstr(
-            "rc 1\nuntouched\napplied\ntopology.json is changed too; "
-            "\"twinsite sync\" brings it to the other nodes\nrc 0\nrz1 0\nnothing to change\n"))
+    EXPECT_THAT(run.out,
+                HasSubstr("rc 1\nuntouched\napplied\ntopology.json was updated; \"twinsite sync\" "
+                          "copies it to the other nodes\nrc 0\nrz1 0\nnothing to change\n"))
         << run.err;
 }
 
@@ -37,12 +35,10 @@ TEST_F(Move, that_the_cluster_has_already_changes_the_file_with_yes_only) {
     const auto run =
         script("move --yes > /dev/null; cp old.json topology.json\n"
                "move; cmp topology.json old.json && echo untouched; move --yes; homes");
-    EXPECT_THAT(run.out, HasSubstr("The cluster has the new home already; topology.json would be "
-                                   "changed.\nrc 1\nuntouched\n"));
-    EXPECT_THAT(
-        run.out,
-        HasSubstr("topology.json is changed too; \"twinsite sync\" brings it to the other nodes\n"
-                  "rc 0\nrz1 0\n"));
+    EXPECT_THAT(run.out, HasSubstr("The cluster already has the new home site; topology.json would "
+                                   "be changed.\nrc 1\nuntouched\n"));
+    EXPECT_THAT(run.out, HasSubstr("topology.json was updated; \"twinsite sync\" copies it to the "
+                                   "other nodes\nrc 0\nrz1 0\n"));
 }
 
 TEST_F(Move, that_is_done_has_nothing_to_do) {

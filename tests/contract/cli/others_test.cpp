@@ -42,7 +42,7 @@ TEST_F(Others, a_running_vm_is_not_stopped_by_an_apply_unless_told_so) {
                                     "twinsite apply --yes --allow-restarts | tail -1");
     EXPECT_THAT(run.out, HasSubstr("INTERRUPTED: web01: stop on rz")) << run.err;
     EXPECT_THAT(run.out, HasSubstr("rc 1\nsame\napplied\n")) << run.err;
-    EXPECT_THAT(run.err, HasSubstr("Add --allow-restarts if that is meant"));
+    EXPECT_THAT(run.err, HasSubstr("Add --allow-restarts to proceed."));
 }
 
 TEST_F(Others, a_running_vm_is_not_stopped_by_a_drain_unless_told_so) {
@@ -75,7 +75,7 @@ TEST_F(Others, a_standby_set_by_hand_outlives_an_undrain) {
                "twinsite undrain site rz1 --yes; echo rc $?\n"
                "for n in rz1-a rz1-b; do crm_standby -N $n -G | tr -s ' '; done");
     EXPECT_THAT(run.out,
-                HasSubstr("rz1-b was put into standby by somebody else, and stays there\n"))
+                HasSubstr("rz1-b was not put into standby by twinsite, and remains in standby\n"))
         << run.out << run.err;
     EXPECT_THAT(run.out, HasSubstr("applied\ndrained 0\nscope=nodes name=standby value=on\n"
                                    "scope=nodes name=standby value=on\n"));

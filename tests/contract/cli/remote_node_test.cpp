@@ -33,7 +33,7 @@ cibadmin --modify -X '<lrm_rsc_op id="rz2-c_last_0" call-id="-1" rc-code="193" o
 void expect_unknown(const process::Output& said) {
     EXPECT_THAT(said.out, ContainsRegex("rz2-c +UNCLEAN")) << said.err;
     EXPECT_THAT(said.out, ContainsRegex("blau +on rz2-c +UNKNOWN"));
-    EXPECT_THAT(said.out, HasSubstr("what ran on rz2-c waits"));
+    EXPECT_THAT(said.out, HasSubstr("the resources of rz2-c cannot be recovered"));
     EXPECT_THAT(said.err, Not(HasSubstr("it is not dead")));
 }
 
@@ -56,7 +56,7 @@ TEST_F(RemoteConnection, that_is_being_tried_does_not_bring_an_empty_node_back) 
     const auto said =
         after(is_being_tried + R"(cibadmin --delete --xpath "//node_state[@id='rz2-c']/lrm")");
     EXPECT_THAT(said.out, ContainsRegex("rz2-c +OFFLINE")) << said.err;
-    EXPECT_THAT(said.out, Not(HasSubstr("what ran on rz2-c waits")));
+    EXPECT_THAT(said.out, Not(HasSubstr("the resources of rz2-c cannot be recovered")));
 }
 
 } // namespace

@@ -104,7 +104,7 @@ TEST_F(Resolve, a_mirror_that_was_banned_from_the_node_is_no_success) {
                                    "/tmp/proc/drbd\nmount --bind /tmp/proc /proc\n"
                                    "twinsite resolve red");
     EXPECT_EQ(none.exit_code, 1);
-    EXPECT_THAT(none.out, HasSubstr("does not run on rz2-a")) << none.err;
+    EXPECT_THAT(none.out, HasSubstr("is not running on rz2-a")) << none.err;
     EXPECT_THAT(none.out, HasSubstr("1. pcs constraint delete cli-ban-mirror_red-clone-on-rz2-a"));
 }
 

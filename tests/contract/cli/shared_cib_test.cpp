@@ -94,10 +94,10 @@ TEST_F(SharedCib, apply_says_that_nothing_was_done_when_the_cluster_vanishes) {
 TEST_F(SharedCib, a_move_that_is_not_carried_out_in_time_leaves_file_and_cluster_agreed) {
     const auto run = script("twinsite move lun red --to rz2 --yes --wait 1; echo rc $?\n"
                             "grep -c '\"home\": \"rz1\"' topology.json; twinsite plan");
-    EXPECT_THAT(run.out, HasSubstr("applied\ntopology.json is changed too; \"twinsite sync\" "
-                                   "brings it to the other nodes\nrc 1\n0\nnothing to change\n"));
-    EXPECT_THAT(run.err, HasSubstr("the change is made, but after 1 s the cluster has still to do: "
-                                   "vm_rot: migrate"));
+    EXPECT_THAT(run.out, HasSubstr("applied\ntopology.json was updated; \"twinsite sync\" copies "
+                                   "it to the other nodes\nrc 1\n0\nnothing to change\n"));
+    EXPECT_THAT(run.err, HasSubstr("the configuration was changed, but after 1 s these actions are "
+                                   "still pending: vm_rot: migrate"));
 }
 
 TEST_F(SharedCib, a_move_keeps_what_another_admin_wrote_into_the_file_meanwhile) {
@@ -107,8 +107,8 @@ TEST_F(SharedCib, a_move_keeps_what_another_admin_wrote_into_the_file_meanwhile)
         "grep -c '\"home\": \"rz1\"' topology.json; grep -c '\"priority\": 6' topology.json");
     EXPECT_THAT(
         run.out,
-        HasSubstr("topology.json is changed too; \"twinsite sync\" brings it to the other nodes\n"
-                  "0\n2\n"))
+        HasSubstr(
+            "topology.json was updated; \"twinsite sync\" copies it to the other nodes\n0\n2\n"))
         << run.err;
 }
 

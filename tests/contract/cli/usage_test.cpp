@@ -181,7 +181,7 @@ TEST_F(Usage, nothing_is_rendered_from_an_invalid_file) {
 TEST_F(Usage, no_cluster_is_exit_3) {
     const auto run = with_topology(example_text(), {"status"});
     EXPECT_EQ(run.exit_code, 3);
-    EXPECT_THAT(run.err, HasSubstr("no cluster answers"));
+    EXPECT_THAT(run.err, HasSubstr("cannot connect to the cluster "));
 }
 
 TEST_F(Usage, a_vm_that_what_if_is_to_add_has_to_be_complete) {
@@ -189,7 +189,7 @@ TEST_F(Usage, a_vm_that_what_if_is_to_add_has_to_be_complete) {
         {"home=rz1", "--add-vm needs memory_mib=N"},
         {"memory_mib=16", "--add-vm needs home=SITE, one of: rz1, rz2"},
         {"memory_mib=16,home=rz1,lun=rde", "there is no LUN \"rde\"; did you mean \"red\"?"},
-        {"memory_mib=16,home=rz1,name=rot", "there is a VM \"rot\" already"},
+        {"memory_mib=16,home=rz1,name=rot", "the VM \"rot\" already"},
         {"memory_mib=0,home=rz1", "0"},
         {"memory_mib=16,home=rz1,cpu=2", "not \"cpu\""}};
     for (const auto& [words, sentence] : cases) {
@@ -201,7 +201,7 @@ TEST_F(Usage, a_vm_that_what_if_is_to_add_has_to_be_complete) {
     const auto twice =
         with_topology(example_text(), {"whatif", "--add-vm", "memory_mib=16,home=rz1", "--add-vm",
                                        "memory_mib=16,home=rz2"});
-    EXPECT_THAT(twice.err, HasSubstr("there is a VM \"new\" already"));
+    EXPECT_THAT(twice.err, HasSubstr("the VM \"new\" already"));
     const auto good =
         with_topology(example_text(), {"whatif", "--add-vm", "memory_mib=16,home=rz1"});
     EXPECT_EQ(good.exit_code, 0) << good.out << good.err;
@@ -211,7 +211,7 @@ TEST_F(Usage, what_if_says_of_a_vm_that_fits_nowhere_that_it_runs_nowhere) {
     const auto run =
         with_topology(example_text(), {"whatif", "--add-vm", "memory_mib=9999,home=rz1"});
     EXPECT_EQ(run.exit_code, 1);
-    EXPECT_THAT(run.out, HasSubstr("VM   new   stops  ran nowhere"));
+    EXPECT_THAT(run.out, HasSubstr("VM   new   stops  was stopped"));
     EXPECT_THAT(run.out, HasSubstr("[home-does-not-fit]"));
 }
 

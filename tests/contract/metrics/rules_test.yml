@@ -32,8 +32,8 @@ tests:
         exp_alerts:
           - exp_labels: { severity: critical }
             exp_annotations:
-              summary: No host tells how the cluster is
-              description: Either no host has a quorate cluster that answers, or twinsite-metrics.timer is off.
+              summary: No host reports the cluster state
+              description: No host can reach a quorate cluster, or twinsite-metrics.timer is disabled.
   - name: a pool that will be full in two days
     interval: 1h
     input_series:
@@ -44,8 +44,8 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, lun: red, node: rz1-a }
             exp_annotations:
-              summary: The thin pool below LUN red on rz1-a is full within days
-              description: A full pool fails the writes of every LUN in it. Extend it, or trim the guests' disks.
+              summary: The thin pool of LUN red on rz1-a will be full within days
+              description: When the pool is full, writes to all its LUNs fail. Extend it, or trim the guests' disks.
   - name: a site whose loss leaves no room
     interval: 1m
     input_series:
@@ -56,5 +56,5 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, lost: rz1, kind: site }
             exp_annotations:
-              summary: Not all VMs find room when the site rz1 is lost
-              description: -64 MiB are left. Those with the lowest priority stay down.
+              summary: Not all VMs can restart if site rz1 fails
+              description: -64 MiB would be left. The VMs with the lowest priority would stay down.

@@ -69,7 +69,8 @@ TEST(TopologyFile, reads_the_bmc_before_the_outlets) {
               {R"({ "bmc": "10.77.3.11", "user": "u" })", "/power/0", "\"secret_file\" is missing"},
               {more(R"("type": "ilo")"), "/power/0/type", "is not one of: ipmi, redfish"},
               {more(R"("pdu": "pdu-rz1")"), "/power/0/pdu", "unknown key"},
-              {more(R"("self_signed": true)"), "/power/0/self_signed", "spoken to by Redfish"},
+              {more(R"("self_signed": true)"), "/power/0/self_signed",
+               "\" applies only to a Redfish BMC"},
               {bmc + R"(, { "pdu": "pdu-rz9", "outlet": "1" })", "/power/1/pdu", "no PDU"}};
     for (const auto& each : cases) {
         const std::string power = outlet + ", { \"pdu\": \"pdu-rz1\", \"outlet\": \"2\" }";
@@ -136,7 +137,7 @@ TEST(TopologyFile, reports_a_reference_to_nothing_and_the_nearest_name) {
 TEST(TopologyFile, refuses_names_that_could_break_a_command_or_a_file) {
     const auto finding = only_finding(example_with("\"rosa\":", "\"ro sa; reboot\":"));
     EXPECT_EQ(finding.code, "schema-invalid");
-    EXPECT_THAT(finding.problem, HasSubstr("is no usable name"));
+    EXPECT_THAT(finding.problem, HasSubstr("is not a valid name"));
 }
 
 TEST(TopologyFile, refuses_a_mirror_on_a_node_without_storage) {
@@ -150,7 +151,8 @@ TEST(TopologyFile, refuses_a_circle_of_vms_that_wait_for_each_other) {
     const std::string_view rosa = "\"rosa\": {";
     text.replace(text.find(rosa), rosa.size(), "\"rosa\": { \"after\": [\"rot\"],");
     const auto finding = only_finding(text);
-    EXPECT_THAT(finding.problem, HasSubstr("in a circle: rot after rosa after rot"));
+    EXPECT_THAT(finding.problem,
+                HasSubstr("have a circular start order: rot after rosa after rot"));
     EXPECT_EQ(finding.where, "/vms/rot/after");
 }
 
@@ -160,7 +162,8 @@ TEST(TopologyFile, names_the_members_of_a_circle_and_nobody_else) {
     text.replace(text.find("\"blau\": {"), 9, "\"blau\": { \"after\": [\"rosa\", \"cyan\"],");
     text.replace(text.find("\"cyan\": {"), 9, "\"cyan\": { \"after\": [\"blau\"],");
     const auto finding = only_finding(text);
-    EXPECT_THAT(finding.problem, HasSubstr("in a circle: blau after cyan after blau"));
+    EXPECT_THAT(finding.problem,
+                HasSubstr("have a circular start order: blau after cyan after blau"));
     EXPECT_EQ(finding.where, "/vms/blau/after");
 }
 

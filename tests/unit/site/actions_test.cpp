@@ -87,8 +87,9 @@ TEST(Drain, says_what_has_one_copy_meanwhile) {
     const Topology topology = example_topology();
     const auto sentences = single_copies(topology, {"rz2-a", "rz2-b"});
     ASSERT_EQ(sentences.size(), 1U);
-    EXPECT_THAT(sentences[0], HasSubstr("rz1-a has the only copy of red, blue. Should rz1-a fail "
-                                        "meanwhile, rot, rosa, blau, cyan stand still"));
+    EXPECT_THAT(sentences[0],
+                HasSubstr("rz1-a has the only copy of red, blue. If rz1-a fails in the meantime, "
+                          "I/O is suspended for rot, rosa, blau, cyan"));
     EXPECT_TRUE(single_copies(topology, {"rz1-b"}).empty());
 }
 
@@ -240,7 +241,7 @@ TEST_F(GoLiveTest, a_lun_whose_copy_here_has_no_living_node_stays_down) {
 
 TEST_F(GoLiveTest, is_refused_where_pacemaker_does_it_by_itself) {
     state.quorate = true;
-    EXPECT_THAT(refusal(), HasSubstr("has quorum and fences rz2-a, rz2-b by itself: wait"));
+    EXPECT_THAT(refusal(), HasSubstr("has quorum and fences rz2-a, rz2-b automatically: wait"));
     EXPECT_TRUE(plan(true));
     state.resources[fence_id("rz2-b", 0)].failed = true;
     EXPECT_TRUE(plan()) << "its PDU does not answer: only an operator can say that it is dead";
@@ -317,7 +318,7 @@ TEST_F(ResolveTest, home_is_not_kept_over_a_copy_that_was_written_or_may_have_be
     const Row rows[] = {
         {wrote(3072, true), wrote(12), "both copies were written",
          "keeping rz1 loses 12 KiB written on rz2-a (Secondary)"},
-        {quiet, wrote(12), "the copy away from home was written",
+        {quiet, wrote(12), "the copy outside the home site was written",
          "keeping rz2 loses 0 KiB written on rz1-a (Secondary)"},
         {wrote(3072), wrote(7000, true), "promoted on rz2-a, away from its home rz1",
          "keeping rz1 loses at least 7000 KiB written on rz2-a (Primary)"},
@@ -347,11 +348,10 @@ TEST_F(ResolveTest, home_is_not_kept_over_a_copy_that_was_written_or_may_have_be
 TEST_F(ResolveTest, both_sides_are_shown_with_role_amount_and_time) {
     split.own = wrote(12);
     split.peer = wrote(7000, true);
-    EXPECT_THAT(on("rz1-a").sides,
-                ElementsAre("rz1-a in rz1 (home): Secondary, wrote 12 KiB, found the split brain "
-                            "at 2026-11-03 03:12:05",
-                            "rz2-a in rz2: Primary, wrote at least 7000 KiB, found the split brain "
-                            "at 2026-11-03 03:12:05"));
+    EXPECT_THAT(on("rz1-a").sides, ElementsAre("rz1-a in rz1 (home): Secondary, wrote 12 KiB, "
+                                               "split brain detected at 2026-11-03 03:12:05",
+                                               "rz2-a in rz2: Primary, wrote at least 7000 KiB, "
+                                               "split brain detected at 2026-11-03 03:12:05"));
 }
 
 TEST_F(ResolveTest, an_operators_choice_is_carried_out_on_both_sides) {
@@ -410,7 +410,7 @@ TEST_F(ResolveTest, a_mirror_that_does_not_run_is_not_called_settled) {
     split.bans = {"cli-ban-mirror_red-clone-on-rz2-a"};
     const Resolution none = on("rz2-a");
     EXPECT_EQ(none.verdict, Verdict::not_running);
-    EXPECT_THAT(none.reason, HasSubstr("does not run on rz2-a"));
+    EXPECT_THAT(none.reason, HasSubstr("is not running on rz2-a"));
     EXPECT_THAT(none.steps, ElementsAre(HasSubstr("cli-ban-mirror_red-clone-on-rz2-a")));
 }
 

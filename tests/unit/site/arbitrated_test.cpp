@@ -61,7 +61,7 @@ TEST(ArbitratedCheck, refuses_what_the_argument_does_not_cover) {
     Topology topology = arbitrated();
     EXPECT_THAT(errors_in(topology), ElementsAre());
     topology.arbitration.urls.emplace_back("https://192.0.2.8:2379");
-    EXPECT_THAT(errors_in(topology), Contains(HasSubstr("worse than one")));
+    EXPECT_THAT(errors_in(topology), Contains(HasSubstr("less available than a single member")));
     topology.arbitration.urls.clear();
     EXPECT_THAT(errors_in(topology), Contains(HasSubstr("needs a witness")));
 
@@ -105,8 +105,10 @@ TEST(ArbitratedStatus, what_goes_on_beyond_a_cut_is_no_finding) {
     SiteMap map = map_sites(topology, {});
     std::vector<Finding> findings{
         {"fencing-untested", Severity::warning, "fence_rz2-a", "", "reboot it"},
-        {"lun-away-from-home", Severity::warning, "lun_blue", "blue is promoted nowhere", ""},
-        {"lun-away-from-home", Severity::warning, "lun_red", "red is promoted nowhere", ""}};
+        {"lun-away-from-home", Severity::warning, "lun_blue", "blue is not promoted on any node",
+         ""},
+        {"lun-away-from-home", Severity::warning, "lun_red", "red is not promoted on any node",
+         ""}};
     map.arbiter = Arbiter{.witness = true,
                           .votes = true,
                           .written_alone = {{"blue", "rz2"}, {"red", "rz1"}},
@@ -115,8 +117,8 @@ TEST(ArbitratedStatus, what_goes_on_beyond_a_cut_is_no_finding) {
     ASSERT_EQ(findings.size(), 2U);
     EXPECT_THAT(findings, Contains(Field(&Finding::where, "lun_red")));
     EXPECT_THAT(findings, Contains(Field(&Finding::code, "sites-apart")));
-    EXPECT_THAT(to_text(map), HasSubstr("goes on beyond the cut"));
-    EXPECT_THAT(to_text(map), HasSubstr("unknown (beyond the cut)"));
+    EXPECT_THAT(to_text(map), HasSubstr("continues in the other partition"));
+    EXPECT_THAT(to_text(map), HasSubstr("unknown (in the other partition)"));
     const std::string page = to_html(map, findings);
     const std::size_t rz2 = page.find("<h2>rz2");
     const std::string there = page.substr(rz2, page.find("</section>", rz2) - rz2);
@@ -134,13 +136,13 @@ TEST(ArbitratedStatus, says_who_has_a_lease_and_what_a_cut_would_do) {
     const std::vector<std::pair<Arbiter, std::string>> rows{
         {with(well, well), "leases: rz1-a, rz1-b, rz2-a, rz2-b"},
         {with(well, unheard), "rz2-a; NONE: rz2-b"},
-        {with(well, unheard), "each other now, both go on"},
+        {with(well, unheard), "inter-site link fails now, both sites continue"},
         {with(well, {.dead = true}), "rz2-a; proven dead: rz2-b"},
         {with({.dead = true}, well), "leads: rz1 by rz1-a, rz1-b; rz2 by rz2-b"},
-        {with(unheard, unheard), "each other now, rz2 DOES NOT GO ON"},
-        {with(well, well, false), "no host reaches the witness ENDS ITSELF"},
-        {{.unproven = {"red"}}, "this host does not take over red before"},
-        {{.answers = false, .reason = "refused"}, "arbiter DOES NOT ANSWER: refused"}};
+        {with(unheard, unheard), "inter-site link fails now, rz2 CANNOT CONTINUE"},
+        {with(well, well, false), "no host reaches the witness SELF-FENCES"},
+        {{.unproven = {"red"}}, "this host cannot take over red until"},
+        {{.answers = false, .reason = "refused"}, "arbiter IS UNREACHABLE: refused"}};
     const Topology topology = arbitrated();
     for (const auto& [arbiter, words] : rows) {
         SiteMap map = map_sites(topology, {});

@@ -243,8 +243,8 @@ TEST(Bmc, is_named_while_the_cluster_waits_for_a_proof) {
         return findings.empty() ? "" : findings[0].problem + ". " + findings[0].remedy;
     };
     EXPECT_THAT(says(with_bmc()), HasSubstr("(BMC 10.77.3.12, outlet 3 of pdu-rz1)"));
-    EXPECT_THAT(says(with_bmc()), Not(HasSubstr("silent")));
-    EXPECT_THAT(says(with_bmc(false)), HasSubstr("its BMC is silent if it has lost its power"));
+    EXPECT_THAT(says(with_bmc()), Not(HasSubstr("unreachable")));
+    EXPECT_THAT(says(with_bmc(false)), HasSubstr("its BMC is unreachable if it has lost power"));
 }
 
 } // namespace

@@ -107,8 +107,8 @@ TEST_F(CapacityTest, a_normal_state_that_does_not_fit) {
     const Finding finding = check_capacity(topology).front();
     EXPECT_EQ(finding.severity, Severity::error);
     EXPECT_EQ(finding.problem,
-              "the VMs at home in rz1 do not all fit on its hosts even when nothing fails: rot "
-              "(20000 MiB) runs nowhere; that is proven (20016 MiB needed, 512 MiB there)");
+              "the VMs of rz1 do not all fit on its hosts even when nothing fails: rot (20000 MiB) "
+              "cannot run; no placement exists (20016 MiB needed, 512 MiB available)");
     topology.nodes[2].memory_mib = 30'000; // in rz2
     EXPECT_TRUE(found("home-does-not-fit", "/sites/rz1"));
 }

@@ -66,7 +66,7 @@ TEST(WitnessClients, each_node_needs_its_own_with_majority) {
     ASSERT_EQ(findings.size(), 2U);
     EXPECT_EQ(findings[0].code, "isolation-policy-incomplete");
     EXPECT_EQ(findings[0].where, topology.nodes[1].name);
-    EXPECT_NE(findings[0].problem.find("corosync-qdevice does not run on"), std::string::npos);
+    EXPECT_NE(findings[0].problem.find("corosync-qdevice is not running on"), std::string::npos);
     EXPECT_NE(findings[1].problem.find("does not have the witness's vote"), std::string::npos);
     EXPECT_TRUE(check_witness_clients(topology, {{99, false, false}}).empty())
         << "not a node of it";
@@ -97,7 +97,8 @@ TEST(Sbd, has_to_trust_the_quorum_and_to_end_in_time) {
         const auto findings = check_sbd(topology, "rz1-a", seconds);
         return findings.size() == 1 ? findings[0].problem : "";
     };
-    EXPECT_NE(problem(5).find("distrusts a quorum whose witness may take 10 s"), std::string::npos);
+    EXPECT_NE(problem(5).find(": this is shorter than the witness timeout of 10 s"),
+              std::string::npos);
     EXPECT_NE(problem(30).find("VMs could run on both"), std::string::npos);
     EXPECT_NE(problem(std::nullopt).find("sbd is not configured"), std::string::npos);
 }
@@ -377,18 +378,21 @@ TEST_F(State, says_what_brings_it_home) {
         std::string_view code;
         std::string_view says;
     } cases[]{
-        {Failback::automatic, true, true, lun, "returns by itself"},
+        {Failback::automatic, true, true, lun, "It fails back automatically"},
         {Failback::window, true, true, lun, "returns in the failback window 22:00-05:00"},
-        {Failback::manual, true, true, lun, "manual: it stays there. To send all home"},
-        {Failback::automatic, true, true, vm, "returns by itself"},
+        {Failback::manual, true, true, lun,
+         "manual: it stays there. To fail back all resources, set"},
+        {Failback::automatic, true, true, vm, "It fails back automatically"},
         {Failback::window, true, true, vm, "with its LUN red, in the failback window 22:00-05:00"},
-        {Failback::manual, true, true, vm, "manual: it stays with its LUN red. To send all home"},
-        {Failback::automatic, true, false, vm, "returns by itself"},
-        {Failback::window, true, false, vm, "returns by itself"},
-        {Failback::manual, true, false, vm, "returns by itself"},
-        {Failback::automatic, false, false, vm, "returns by itself"},
+        {Failback::manual, true, true, vm,
+         "manual: it stays with its LUN red. To fail back all resources, set"},
+        {Failback::automatic, true, false, vm, "It fails back automatically"},
+        {Failback::window, true, false, vm, "It fails back automatically"},
+        {Failback::manual, true, false, vm, "It fails back automatically"},
+        {Failback::automatic, false, false, vm, "It fails back automatically"},
         {Failback::window, false, false, vm, "It returns in the failback window"},
-        {Failback::manual, false, true, vm, "manual: it stays there. To send all home"},
+        {Failback::manual, false, true, vm,
+         "manual: it stays there. To fail back all resources, set"},
     };
     for (const auto& each : cases) {
         topology.policy.failback = each.failback;
@@ -400,7 +404,8 @@ TEST_F(State, says_what_brings_it_home) {
             << each.says << ": " << remedy(each.code);
     }
     state.resources["vm_rot"].running.clear();
-    EXPECT_NE(remedy(vm).find("returns by itself"), std::string::npos) << "nothing holds it";
+    EXPECT_NE(remedy(vm).find("It fails back automatically"), std::string::npos)
+        << "nothing holds it";
 }
 
 TEST_F(State, mirror_degraded) {

@@ -139,7 +139,7 @@ TEST(ConstraintTraps, locations) {
           ""},
          {"pattern that nobody reads",
           place({{"rsc-pattern", "^vm_(rot|rosa)$"}, at_home, {"score", "INFINITY"}}),
-          "constraint-not-soft", "perhaps VMs"},
+          "constraint-not-soft", "possibly including VMs"},
          {"such a pattern of others",
           place({{"rsc-pattern", "^web-[0-9]+$"}, at_home, {"score", "INFINITY"}}), ""},
          {"such a pattern, soft", place({{"rsc-pattern", "vm_[a-z]+"}, at_home, {"score", "50"}}),

@@ -67,7 +67,7 @@ TEST(Drbd9, what_cannot_work_is_refused_with_its_reason) {
     const std::vector<std::pair<std::string, std::string>> rows{
         {red_with(R"("tiebreaker": "rz2-b")"), "a tiebreaker needs DRBD 9"},
         {with_third_copy(red_with(R"("drbd": "8.4")")), "a third copy needs DRBD 9"},
-        {with_third_copy(red_with(R"("tiebreaker": "rz1-b")")), "no tie to break"},
+        {with_third_copy(red_with(R"("tiebreaker": "rz1-b")")), "cannot be combined with"},
         {with_tiebreaker(example_text(), "rz2-a"), "a node without a copy"},
         {with_tiebreaker(example_text(), "nobody"), "unknown-reference"},
         {with_third_copy(with_arbitration(example_text())), "arbitrated"},

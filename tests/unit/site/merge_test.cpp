@@ -120,7 +120,7 @@ TEST(Merge, refuses_to_do_the_same_work_as_another_resource) {
         const auto merged = merge_cib(cib, wanted);
         ASSERT_FALSE(merged);
         EXPECT_EQ(merged.error().kind, ErrorKind::conflict);
-        EXPECT_THAT(merged.error().message, HasSubstr("\"theirs\" runs the "));
+        EXPECT_THAT(merged.error().message, HasSubstr("\"theirs\" already manages the "));
     }
     EXPECT_TRUE(merge_cib(with_foreign("heartbeat", "IPaddr2", "ip", "10.77.2.250"), wanted));
 }

@@ -53,8 +53,8 @@ TEST_F(Pages, the_page_says_how_old_it_is) {
 TEST_F(Pages, the_page_shows_who_is_away_and_what_a_cut_would_do) {
     const std::string page = to_html(map_sites(topology, state), {});
     EXPECT_THAT(page, HasSubstr("rot <span class=\"bad\">away, apart from its LUN</span>"));
-    EXPECT_THAT(page,
-                HasSubstr("<td>red</td><td>rz1 &rarr; rz2</td><td class=\"bad\">stand still: rot"));
+    EXPECT_THAT(
+        page, HasSubstr("<td>red</td><td>rz1 &rarr; rz2</td><td class=\"bad\">I/O suspended: rot"));
 }
 
 TEST_F(Pages, a_line_crosses_for_each_vm_that_its_lun_is_not_with) {
@@ -221,7 +221,7 @@ TEST_F(Votes, the_metrics_tell_votes_and_every_link) {
 TEST_F(Votes, unknown_where_corosync_does_not_answer) {
     map.quorum.reset();
     EXPECT_THAT(to_text(map), HasSubstr("votes and links: unknown"));
-    EXPECT_THAT(to_html(map, {}), HasSubstr("Unknown: Corosync does not answer here."));
+    EXPECT_THAT(to_html(map, {}), HasSubstr("Unknown: Corosync is unreachable on this node."));
     EXPECT_THAT(to_prometheus(map, {}), Not(HasSubstr("corosync")));
     map.quorum = Quorum{.quorate = true, .own_id = 1, .voters = {{1, true, true}, {2, true, true}}};
     EXPECT_THAT(to_text(map), HasSubstr("links: unknown"));

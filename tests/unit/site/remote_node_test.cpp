@@ -50,10 +50,10 @@ TEST_F(RemoteNode, is_not_in_corosyncs_file_and_does_not_make_sites_unequal) {
 
 TEST_F(RemoteNode, is_refused_where_it_could_not_be_safe) {
     const std::vector<std::pair<std::function<void()>, std::string>> table{
-        {[&] { remote().storage = true; }, "could not count the votes"},
-        {[&] { topology.luns[0].mirror.tiebreaker = "rz1-c"; }, "could not count the votes"},
+        {[&] { remote().storage = true; }, "could not detect a loss of votes"},
+        {[&] { topology.luns[0].mirror.tiebreaker = "rz1-c"; }, "could not detect a loss of votes"},
         {[&] { remote().watchdog = "/dev/watchdog"; }, "sbd may never fire"},
-        {[&] { remote().id = 9; }, "Corosync does not know it"},
+        {[&] { remote().id = 9; }, "it has no Corosync node id"},
         {[&] { remote().name = "1c"; }, "cannot begin with a digit"},
         {[&] { topology.nodes[0].site = topology.nodes[1].site = "rz2"; }, "no member of its site"},
         {[&] { topology.policy.isolation = Isolation::arbitrated; }, "has no arbiter"},
@@ -100,7 +100,7 @@ TEST_F(RemoteNode, remote_node_needs_power) {
     EXPECT_EQ(cut.vms[2].fate, VmFate::waits);
     EXPECT_EQ(cut.vms[3].fate, VmFate::restarts);
     const Outcome dead = what_if(topology, {.sites = {"rz2"}});
-    EXPECT_EQ(dead.vms[2].reason, "rz2-c is not proven dead");
+    EXPECT_EQ(dead.vms[2].reason, "rz2-c is not confirmed as fenced");
     EXPECT_TRUE(dead.needs_go_live);
 }
 

@@ -93,7 +93,7 @@ TEST_F(SecondAddress, belongs_to_one_lun_alone_and_stands_beside_a_first) {
         "\"address\": { \"ip\": \"10.77.2.101\"", "\"second_address\": { \"ip\": \"10.77.2.101\""));
     ASSERT_TRUE(alone);
     EXPECT_TRUE(std::ranges::any_of(alone->findings, [](const Finding& finding) {
-        return finding.problem == "there is no first address beside it";
+        return finding.problem == "a second address requires a first address";
     }));
 }
 

@@ -79,10 +79,10 @@ TEST(Token, too_short_for_the_witness_is_refused_with_the_sum) {
         return "";
     };
     topology.wire.token_ms = 1'000;
-    EXPECT_THAT(finding(), HasSubstr("token 1000 + consensus 1200 + 10000 ms for the witness are "
-                                     "12200 ms"));
+    EXPECT_THAT(finding(),
+                HasSubstr("token 1000 + consensus 1200 + 10000 ms for the witness total 12200 ms"));
     const std::int64_t shortest = shortest_token_ms(topology);
-    EXPECT_THAT(finding(), HasSubstr(fmt::format("Write {} or more", shortest)));
+    EXPECT_THAT(finding(), HasSubstr(fmt::format("Use {} or more", shortest)));
     topology.wire.token_ms = shortest - 1;
     EXPECT_NE(finding(), "");
     topology.wire.token_ms = shortest;
@@ -119,7 +119,7 @@ TEST(CorosyncFile, options_that_give_both_sides_the_quorum_are_named) {
                     HasSubstr(fmt::format("Corosync has {}:", option)));
         EXPECT_EQ(problems(fmt::format("\t{}:0\n", option)), "") << option;
     }
-    EXPECT_THAT(problems("wait_for_all: 1\n"), HasSubstr("one dead host keeps all others waiting"));
+    EXPECT_THAT(problems("wait_for_all: 1\n"), HasSubstr("one failed host blocks all others"));
 }
 
 TEST(CorosyncFile, times_longer_than_planned_make_the_watchdog_timeout_too_short) {
@@ -130,8 +130,8 @@ TEST(CorosyncFile, times_longer_than_planned_make_the_watchdog_timeout_too_short
     EXPECT_EQ(old.options.consensus_ms, 5'160);
     const auto findings = check_corosync_file(topology, old, "corosync.conf");
     ASSERT_EQ(findings.size(), 1U);
-    EXPECT_THAT(findings[0].problem, HasSubstr("may live for 32 s, and the other takes over after "
-                                               "27 s"));
+    EXPECT_THAT(findings[0].problem,
+                HasSubstr("may run for 32 s, but the topology allows a takeover after 27 s"));
     // apply keeps the longer bound until the new file is there.
     const Topology meanwhile = with_times_in_force(topology, old.options);
     EXPECT_EQ(times(meanwhile).watchdog_timeout_seconds(), 32);

@@ -41,8 +41,8 @@ Topology uneven() {
 TEST(KeepHome, needs_the_same_votes_in_both_sites) {
     Topology topology = uneven();
     EXPECT_THAT(problem(topology, "isolation-policy-incomplete", "/policy/isolation"),
-                HasSubstr("rz1 has 3, rz2 has 2: when the sites lose each other rz1 has the quorum "
-                          "and fences the other, whose guests cannot write any more with 2 of 5"));
+                HasSubstr("rz1 has 3 and rz2 has 2: in a network partition, rz1 has quorum and "
+                          "fences the other site, whose guests cannot write with 2 of 5"));
     topology.policy.isolation = Isolation::majority;
     EXPECT_EQ(problem(topology, "isolation-policy-incomplete", "/policy/isolation"), "");
 }
@@ -76,7 +76,7 @@ TEST(Wires, what_anybody_may_send_is_told) {
     for (const char* version : {"1", "2c"}) {
         topology.pdus[0].snmp.version = version;
         EXPECT_THAT(problem(topology, "pdu-not-authenticated", "/pdus/pdu-rz1/snmp"),
-                    HasSubstr("pdu-rz1 is switched with SNMP"));
+                    HasSubstr("pdu-rz1 uses SNMP"));
     }
     topology.pdus[0].snmp.version = "3";
     topology.pdus[0].snmp.auth = "";
@@ -85,7 +85,7 @@ TEST(Wires, what_anybody_may_send_is_told) {
     EXPECT_EQ(problem(topology, "corosync-not-encrypted", "/corosync/encryption"), "");
     topology.wire.encryption = false;
     EXPECT_THAT(problem(topology, "corosync-not-encrypted", "/corosync/encryption"),
-                HasSubstr("change the cluster"));
+                HasSubstr("reconfigure the cluster"));
 }
 
 } // namespace

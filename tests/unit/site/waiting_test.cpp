@@ -85,7 +85,7 @@ TEST_F(Waiting, for_nothing_while_all_are_there) {
 
 TEST_F(Waiting, for_votes_names_who_is_missing_where_to_look_and_what_to_type) {
     left({"rz1-a", "rz2-a"}); // one host of each site died
-    EXPECT_THAT(says(), HasSubstr("2 of 4 votes are here, 3 are needed. Missing: rz1-b, rz2-b"));
+    EXPECT_THAT(says(), HasSubstr("2 of 4 votes are present, 3 are needed. Missing: rz1-b, rz2-b"));
     EXPECT_THAT(says(), HasSubstr("rz1-b (outlet 3 of pdu-rz1), rz2-b (outlet 3 of pdu-rz2)"));
     EXPECT_THAT(says(), HasSubstr("\"twinsite go-live --without rz1-b,rz2-b\""));
     quorum.reset();
@@ -107,7 +107,8 @@ TEST_F(Waiting, for_the_proof_that_a_lost_node_is_off) {
     left({"rz1-a", "rz1-b", "rz2-a"});
     state.resources["mirror_red"].running = {{"rz1-a", true}};
     state.resources["mirror_blue"].running = {{"rz2-a", true}};
-    EXPECT_THAT(says(), HasSubstr("what ran on rz2-b waits until it is proven that rz2-b is off"));
+    EXPECT_THAT(says(),
+                HasSubstr("the resources of rz2-b cannot be recovered until rz2-b is fenced"));
 }
 
 TEST_F(Waiting, for_the_copy_that_may_be_newer) {
@@ -172,15 +173,17 @@ TEST_F(Waiting, whoever_may_live_besides_must_not_outvote_those_who_go_on) {
 TEST_F(Waiting, what_lives_is_not_confirmed_as_dead) {
     left({"rz1-a", "rz2-a"});
     EXPECT_THAT(refusal({"rz2-a"}), HasSubstr("rz2-a is a member of this cluster: it is not dead"));
-    EXPECT_THAT(refusal({}, "rz1"),
-                HasSubstr("rz2-a of the other site is a member of this cluster: it is not dead. "
-                          "Missing are rz1-b, rz2-b: \"twinsite go-live --without rz1-b,rz2-b\""));
+    EXPECT_THAT(
+        refusal({}, "rz1"),
+        HasSubstr("rz2-a of the other site is a member of this cluster: it is not dead. To "
+                  "continue without rz1-b, rz2-b, run \"twinsite go-live --without rz1-b,rz2-b\""));
     EXPECT_THAT(refusal({}, "rz2-b"), HasSubstr("\"twinsite go-live --without rz2-b\""));
     EXPECT_THAT(refusal({"rz2-c"}), HasSubstr("did you mean \"rz2-"));
     EXPECT_THAT(refusal({"witness"}), HasSubstr("there is no node, site or witness \"witness\""));
     majority();
     left({"rz1-a"}, true);
-    EXPECT_THAT(refusal({"rz1-b", "witness"}), HasSubstr("the witness gives this side its vote"));
+    EXPECT_THAT(refusal({"rz1-b", "witness"}),
+                HasSubstr("the witness is voting for this partition"));
 }
 
 TEST_F(Waiting, a_copy_that_a_ban_of_ours_keeps_back_is_promoted_all_the_same) {

@@ -38,7 +38,7 @@ VmOutcome outcome_of(const Outcome& outcome, std::string_view vm) {
 TEST(WhatIf, says_that_pacemaker_chooses_among_vms_of_one_priority) {
     const Failure failure{.nodes = {"rz1-b"}};
     EXPECT_THAT(what_if(full_topology(), failure).remarks,
-                ElementsAre(HasSubstr("not room for all VMs of priority 5")));
+                ElementsAre(HasSubstr("insufficient for all VMs of priority 5")));
     EXPECT_THAT(what_if(example_topology(), failure).remarks, IsEmpty());
 }
 
@@ -67,7 +67,7 @@ TEST(WhatIf, a_vm_that_home_has_no_room_for_runs_in_the_other_site) {
     const VmOutcome rot = outcome_of(what_if(topology, {}), "rot");
     EXPECT_EQ(rot.fate, VmFate::stays);
     EXPECT_EQ(rot.to, "rz2-a");
-    EXPECT_THAT(rot.reason, HasSubstr("no host of rz1 has room"));
+    EXPECT_THAT(rot.reason, HasSubstr("no host of rz1 has capacity"));
     topology.policy.overflow = false;
     EXPECT_EQ(outcome_of(what_if(topology, {}), "rot").fate, VmFate::stops);
 }
@@ -94,7 +94,7 @@ TEST(WhatIf, a_site_that_is_dead_is_not_full) {
         EXPECT_THAT(outcome.remarks, IsEmpty()) << site;
     }
     EXPECT_THAT(what_if(full_topology(), {.sites = {"rz1"}, .confirmed_dead = {"rz1"}}).remarks,
-                ElementsAre(HasSubstr("not room for all VMs of priority 5")));
+                ElementsAre(HasSubstr("insufficient for all VMs of priority 5")));
 }
 
 struct ConvergedCase {
@@ -129,7 +129,7 @@ TEST_P(ConvergedLun, writes_where_the_other_side_is_proven_dead) {
     EXPECT_EQ(rot.to, each.rot_on);
     EXPECT_THAT(written_on_both_sides(topology, outcome), Not(Contains("red")));
     if (each.rot == VmFate::waits) {
-        EXPECT_EQ(rot.reason, "I/O stands until the other side is fenced");
+        EXPECT_EQ(rot.reason, "I/O is suspended until the other side is fenced");
     }
 }
 
