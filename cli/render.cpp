@@ -3,6 +3,7 @@
 
 #include <twinsite/base/file.hpp>
 #include <twinsite/base/text.hpp>
+#include <twinsite/deploy/node_files.hpp>
 #include <twinsite/site/render.hpp>
 
 #include <fmt/format.h>
@@ -25,13 +26,22 @@ void put(std::string_view text) {
 Exit render_drbd(const Options& options, const RenderOptions& render,
                  const site::Topology& topology) {
     for (const site::Lun& lun : topology.luns) {
-        const std::string text = site::render_drbd_resource(topology, lun, TWINSITE_DRBD_HANDLER);
         if (render.output_dir.empty()) {
-            fmt::print("{}", text);
+            put(site::render_drbd_resource(topology, lun, TWINSITE_DRBD_HANDLER));
+            if (!lun.mirror.secret_file.empty()) {
+                fmt::print(stderr,
+                           "twinsite: the shared secret of {} is omitted; use --output-dir to "
+                           "write complete files\n",
+                           lun.name);
+            }
             continue;
         }
+        const auto complete = deploy::drbd_file(topology, lun, TWINSITE_DRBD_HANDLER);
+        if (!complete) {
+            return report(options, complete.error(), Exit::usage);
+        }
         const auto file = std::filesystem::path(render.output_dir) / (lun.name + ".res");
-        if (const auto written = replace_file(file, text); !written) {
+        if (const auto written = replace_file(file, complete->content, complete->mode); !written) {
             return report(options, written.error(), Exit::usage);
         }
     }
