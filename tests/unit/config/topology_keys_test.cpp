@@ -102,7 +102,7 @@ void collect(const Json& rule, const std::string& path, const Json& also, std::v
 std::string section_of(const Key& key) {
     const std::string first = key.path.substr(1, key.path.find('/', 1) - 1);
     const bool small = first == "cluster" || first == "sites" || first == "witness";
-    return small || first == "drbd" || first == "$schema" ? "" : first;
+    return small || first == "drbd" || first == "$schema" || first == "version" ? "" : first;
 }
 
 const std::vector<Key>& keys() {
