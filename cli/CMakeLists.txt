@@ -23,5 +23,3 @@ foreach(service load metrics site-map)
 endforeach()
 install(FILES ${PROJECT_SOURCE_DIR}/share/completion/twinsite
         DESTINATION ${CMAKE_INSTALL_DATADIR}/bash-completion/completions)
-set_source_files_properties(check.cpp import.cpp disks/snapshot.cpp disks/backup.cpp PROPERTIES
-  COMPILE_OPTIONS "-include;nlohmann/json.hpp")
