@@ -81,6 +81,7 @@ constexpr auto help_entries = std::to_array<HelpEntry>({
     {task_backup, "snapshot remove", "web before-upgrade --yes"},
     {task_backup, "backup", "web --to /srv/backup --keep 7"},
     {task_backup, "restore", "web --from /srv/backup --yes"},
+    {task_backup, "restore", "vm:web --from /srv/backup --to ./web.qcow2 --yes"},
     {task_recover, "go-live", "rz2"},
     {task_recover, "go-live", "--without rz1-a"},
     {task_recover, "resolve", "red --keep rz1"},
@@ -130,6 +131,16 @@ std::string value_placeholder(const CLI::Option& option) {
     return "VALUE";
 }
 
+/// ": a, b" if OPTION takes one of a set of words, and its description does not name them all.
+std::string unmentioned_choices(const CLI::Option& option) {
+    const std::string type = option.get_type_name();
+    const auto choices = split(type.substr(std::min(type.find('{'), type.size())), "{,}");
+    const bool mentioned = std::ranges::all_of(choices, [&](const std::string& choice) {
+        return option.get_description().find(choice) != std::string::npos;
+    });
+    return mentioned ? "" : ": " + join(choices, ", ");
+}
+
 std::string help_row(const std::string& term, const std::string& text, std::size_t column) {
     std::string row = "  " + term;
     const std::string body = wrapped(text, help_width - column);
@@ -147,6 +158,7 @@ std::string option_help(const CLI::Option& option) {
     std::string term = option.get_name();
     std::string text = option.get_description();
     if (option.nonpositional() && option.get_items_expected_max() > 0) {
+        text += unmentioned_choices(option);
         term += " " + value_placeholder(option);
         if (option.get_required()) {
             text += " (required)";

@@ -42,8 +42,9 @@ bool changes_files(const CLI::App& app) {
 
 Exit carry_out(const CLI::App& app, const Arguments& arguments) {
     const Options& options = arguments.options;
-    const auto lock = changes_files(app) || arguments.balance.apply ? lock_cluster(options)
-                                                                    : Result<FileDescriptor>();
+    const bool locks =
+        (changes_files(app) && restores_into_cluster(arguments.restore)) || arguments.balance.apply;
+    const auto lock = locks ? lock_cluster(options) : Result<FileDescriptor>();
     if (!lock) {
         return report(options, lock.error(), Exit::findings);
     }
