@@ -120,7 +120,8 @@ TEST_F(CapacityTest, what_fits_on_no_host_alone_is_proven_too) {
     topology.vms.push_back(topology.vms[0]);
     topology.vms.back().name = "third";
     ASSERT_TRUE(found("home-does-not-fit", "/sites/rz1"));
-    EXPECT_NE(check_capacity(topology).front().problem.find("proven"), std::string::npos);
+    EXPECT_NE(check_capacity(topology).front().problem.find("no placement exists"),
+              std::string::npos);
 }
 
 TEST_F(CapacityTest, headroom_of_one_site_does_not_suffer_from_the_other) {

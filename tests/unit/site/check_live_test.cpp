@@ -271,7 +271,7 @@ TEST_F(Configuration, fencing_tested_once_every_device_has_answered) {
     ASSERT_EQ(untested.size(), 1U);
     EXPECT_EQ(untested[0].code, "fencing-untested");
     EXPECT_EQ(untested[0].where, "fence_rz1-a_2");
-    EXPECT_NE(untested[0].problem.find("pdu-rz2 behind fence_rz1-a_2"), std::string::npos);
+    EXPECT_NE(untested[0].problem.find("pdu-rz2 used by fence_rz1-a_2"), std::string::npos);
     answers("fence_rz1-a_2");
     EXPECT_FALSE(found("fencing-untested"));
 }
