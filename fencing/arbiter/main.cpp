@@ -79,7 +79,7 @@ Result<ExitCode> perform(const Wish& wish, const std::string& socket) {
         if (wish.step == "contained") {
             TRY(steps.release_vms(state));
         }
-        return state.reason.find("\"witness\":true") != std::string::npos
+        return reaches_witness(state)
                    ? Result<ExitCode>(ExitCode::success)
                    : fail(ErrorKind::unreachable, "the witness does not answer this host");
     }

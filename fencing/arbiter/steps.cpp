@@ -140,6 +140,11 @@ Status Steps::hold_vms(const std::string& host, const Placement& now) {
     return {};
 }
 
+bool reaches_witness(const arbiter::Reply& state) {
+    const auto said = nlohmann::json::parse(state.reason, nullptr, false);
+    return said.contains("witness") && said["witness"] == true;
+}
+
 Status Steps::release_vms(const arbiter::Reply& state) {
     const auto said = nlohmann::json::parse(state.reason, nullptr, false);
     const auto time = [&](const char* name) {

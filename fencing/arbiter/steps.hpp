@@ -56,6 +56,9 @@ private:
     Deadline deadline_;
 };
 
+/// STATE is the arbiter's reply to question::state.
+bool reaches_witness(const arbiter::Reply& state);
+
 // What fence_arbiter can be told.
 
 const Program& arbiter_program();

@@ -9,6 +9,7 @@
 #include <unistd.h>
 
 #include <array>
+#include <system_error>
 
 namespace twinsite::arbiter {
 
@@ -27,8 +28,9 @@ tl::unexpected<Error> silent(std::string_view why) {
 Result<FileDescriptor> connect_to(const std::filesystem::path& file) {
     auto socket = connect_locally(file, SocketKind::stream);
     if (!socket) {
-        const std::string_view why = socket.error().message;
-        return silent(trim(why.substr(why.rfind(':') + 1))); // a reason has no room for the path
+        const Error& error = socket.error(); // an exit reason is too short for the path
+        return silent(error.error_number != 0 ? std::generic_category().message(error.error_number)
+                                              : error.message);
     }
     return socket;
 }

@@ -95,9 +95,7 @@ bool says_nothing(std::string_view line) {
            line.starts_with("modinfo: ") || line.starts_with("Marked additional ");
 }
 
-} // namespace
-
-std::string what_went_wrong(const process::Output& output) {
+std::string first_complaint(const process::Output& output) {
     std::string said;
     for (const std::string_view line : lines(output.err)) {
         const std::string_view text = trim(line);
@@ -107,6 +105,16 @@ std::string what_went_wrong(const process::Output& output) {
         said = says_nothing(text) ? "" : text;
     }
     return said.empty() ? output.error_text() : printable(said, 200);
+}
+
+} // namespace
+
+std::string what_went_wrong(const process::Output& output) {
+    // drbdadm quotes the drbdsetup command that failed, with all of its options.
+    constexpr std::string_view option = "shared-secret";
+    const std::string said = first_complaint(output);
+    const auto at = said.find(option);
+    return at == std::string::npos ? said : said.substr(0, at + option.size()) + " [redacted]";
 }
 
 Status check_resource_name(std::string_view name) {
@@ -259,11 +267,13 @@ Status Drbd::bring_up(const Deadline& deadline) {
             return fail(ErrorKind::not_installed, fmt::format("{}: {}", resource_, fault));
         }
     }
-    if (!up && says_undefined(up.error().message)) {
+    // drbdadm has no exit codes for these failures.
+    const std::string said = !up && output ? what_went_wrong(*output) : "";
+    if (says_undefined(said)) {
         return fail(undefined(resource_));
     }
     // "open(/dev/vg/red) failed: No such file or directory"
-    return !up && up.error().message.ends_with(") failed: No such file or directory")
+    return said.ends_with(") failed: No such file or directory")
                ? fail(ErrorKind::unreachable, up.error().message)
                : up;
 }

@@ -330,5 +330,13 @@ TEST(DrbdResourceName, is_a_name_and_nothing_else) {
     }
 }
 
+TEST(DrbdErrors, do_not_quote_the_shared_secret) {
+    EXPECT_EQ(what_went_wrong(
+                  {10, "", "Command 'drbdsetup connect red --shared-secret=abc' terminated\n"}),
+              "Command 'drbdsetup connect red --shared-secret [redacted]");
+    EXPECT_EQ(what_went_wrong({10, "net {\n\tshared-secret \"abc\";\n", ""}),
+              "shared-secret [redacted]");
+}
+
 } // namespace
 } // namespace twinsite::mirror
