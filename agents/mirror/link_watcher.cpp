@@ -5,6 +5,7 @@
 
 #include <twinsite/attrd/node_attribute.hpp>
 #include <twinsite/base/file.hpp>
+#include <twinsite/base/format_version.hpp>
 #include <twinsite/log/log.hpp>
 #include <twinsite/mirror/drbd.hpp>
 #include <twinsite/mirror/memory.hpp>
@@ -33,6 +34,7 @@ namespace {
 constexpr Milliseconds quiet_span{1000};
 constexpr Milliseconds quiet_span_alone{200};
 constexpr Milliseconds timeout{5000};
+constexpr Milliseconds catch_up_timeout{15000};
 
 /// The life of the background process.
 class Watch {
@@ -42,11 +44,14 @@ public:
         , history_(duty.resource)
         , peer_(duty.resource, duty.folders.run, clock_) {}
 
-    void run() {
+    void run(std::optional<pid_t> predecessor) {
         auto stream = process::LineStream::open({{"drbdsetup", "events2", duty_.resource}, {}, {}});
         if (!stream) {
             log::warning("{}: the link is not watched: {}", duty_.resource, stream.error().message);
             return;
+        }
+        if (predecessor && !succeed(*predecessor, *stream)) {
+            return; // the next monitor tries again
         }
         while (history_.state(clock_.now()) != LinkHistory::State::removed) {
             const bool up = history_.state(clock_.now()) == LinkHistory::State::up;
@@ -71,6 +76,52 @@ public:
     }
 
 private:
+    /// Reads the current state, which DRBD reports before any event.
+    bool catch_up(process::LineStream& stream) {
+        const auto deadline = Deadline::after(clock_, catch_up_timeout);
+        while (!deadline.passed(clock_)) {
+            const auto line = stream.next(quiet_span);
+            if (!line) {
+                return false;
+            }
+            const std::string text = line->value_or("");
+            history_.take(text, clock_.now());
+            peer_.observe(history_);
+            if (trim(text) == "exists -") {
+                return history_.state(clock_.now()) != LinkHistory::State::unknown;
+            }
+        }
+        return false;
+    }
+
+    /// PREDECESSOR works until this process receives the events of DRBD and Corosync, so none is
+    /// missed.
+    bool succeed(pid_t predecessor, process::LineStream& stream) {
+        const TimePoint begun = clock_.now();
+        if (!catch_up(stream)) {
+            return false;
+        }
+        const auto stored = read_record(duty_.folders.run, duty_.resource);
+        if (!supersedes(peer_.record(), stored, begun, clock_.now())) {
+            return false;
+        }
+        const process::LockedBackground holder(
+            RunState(duty_.folders.run, duty_.resource).watcher(), clock_);
+        auto lock = holder.take_over(predecessor, Deadline::after(clock_, timeout));
+        if (!lock) {
+            log::warning("{}: cannot replace the link watcher: {}", duty_.resource,
+                         lock.error().message);
+            return false;
+        }
+        lock_ = *std::move(lock);
+        compared_ = false;
+        peer_.look(history_);
+        log::notice("{}: replaced the link watcher of another release (process {})", duty_.resource,
+                    predecessor);
+        tell();
+        return true;
+    }
+
     /// What has changed since it was last noted and told, or could not be told then.
     void tell() {
         const auto state = history_.state(clock_.now());
@@ -173,6 +224,7 @@ private:
     process::SystemCommandRunner runner_;
     LinkHistory history_;
     PeerWatch peer_;
+    FileDescriptor lock_;  ///< if it was taken over from a predecessor
     bool compared_ = true; ///< since the last change
     LinkHistory::State noted_ = LinkHistory::State::unknown;
     std::size_t noted_changes_ = 0;
@@ -180,24 +232,52 @@ private:
     LinkHistory::State logged_ = LinkHistory::State::unknown;
 };
 
-void watch(const BackgroundLinkWatcher::Duty& duty) {
+void watch(const BackgroundLinkWatcher::Duty& duty, std::optional<pid_t> predecessor) {
     const log::Session session({.name = fmt::format("mirror({})", duty.resource),
                                 .use_stderr = false,
                                 .use_syslog = true});
     constexpr std::array needed{CAP_DAC_OVERRIDE}; // for the attribute daemon, which is not root
     static_cast<void>(process::keep_only(needed)); // it does its duty all the same
-    Watch(duty).run();
+    Watch(duty).run(predecessor);
+}
+
+/// A new watcher would forget that the link is flapping, and invalidate a running verification.
+/// Neither is a reason to keep one that writes no peer record.
+bool replacement_can_wait(const BackgroundLinkWatcher::Duty& duty) {
+    const auto memory = MemoryFile(duty.folders.state, duty.folders.run, duty.resource).load();
+    const bool flapping =
+        read_link(duty.folders, duty.resource).state == to_string(LinkHistory::State::flapping);
+    return read_record(duty.folders.run, duty.resource).has_value() &&
+           (flapping || (memory && memory->verify_begun != 0));
 }
 
 } // namespace
 
+bool supersedes(const PeerRecord& own, const Result<PeerRecord>& stored, TimePoint begun,
+                TimePoint now) {
+    if (!stored) {
+        return !is_newer_format(stored.error());
+    }
+    // Promotion is judged by what has happened since the last contact. After a contact of its own,
+    // the successor has seen all of that.
+    return own.contact && own.contact->seen >= begun &&
+           own.contacts.size() >= stored->contacts.size() &&
+           (own.members.seen() >= begun || !stored->members.fresh(now));
+}
+
 PeerWatch::PeerWatch(std::string_view resource, const std::filesystem::path& folder,
                      const Clock& clock)
-    : file_(RunState(folder, resource).peer())
+    : resource_(resource)
+    , folder_(folder)
     , clock_(clock)
     , record_(read_record(folder, resource).value_or(PeerRecord{})) {}
 
 void PeerWatch::look(const LinkHistory& link) {
+    observe(link);
+    write();
+}
+
+void PeerWatch::observe(const LinkHistory& link) {
     const TimePoint now = clock_.now();
     const auto state = link.state(now);
     const bool up = state == LinkHistory::State::up || state == LinkHistory::State::flapping;
@@ -209,7 +289,6 @@ void PeerWatch::look(const LinkHistory& link) {
     }
     link.note_contacts(record_, now, std::time(nullptr));
     look_at_members(now);
-    write();
 }
 
 void PeerWatch::look_at_members(TimePoint now) {
@@ -240,8 +319,13 @@ void PeerWatch::look_at_members(TimePoint now) {
 /// In place and always of one size: it goes on when the disk is full.
 void PeerWatch::write() {
     if (!open_.valid()) {
+        if (const auto stored = read_record(folder_, resource_);
+            !stored && is_newer_format(stored.error())) {
+            return; // the monitor reports it
+        }
+        const auto file = RunState(folder_, resource_).peer();
         open_ =
-            FileDescriptor(::open(file_.c_str(), O_RDWR | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0600));
+            FileDescriptor(::open(file.c_str(), O_RDWR | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0600));
         if (open_.valid() && ::posix_fallocate(open_.get(), 0, record_size) != 0) {
             open_ = FileDescriptor();
         }
@@ -261,7 +345,10 @@ BackgroundLinkWatcher::BackgroundLinkWatcher(Duty duty, Clock& clock)
 Status BackgroundLinkWatcher::keep_watching() {
     std::error_code failed;
     std::filesystem::create_directories(duty_.folders.run, failed);
-    const auto begun = process_.begin([&] { watch(duty_); });
+    if (const auto outdated = process_.outdated(); outdated && !replacement_can_wait(duty_)) {
+        return process::run_in_background(FileDescriptor(), [&] { watch(duty_, outdated); });
+    }
+    const auto begun = process_.begin([&] { watch(duty_, std::nullopt); });
     return !begun && begun.error().kind == ErrorKind::conflict ? Status{} : begun;
 }
 

@@ -29,18 +29,27 @@ public:
 
     /// To be called at every event, and at least every second: a longer gap is on record as one.
     void look(const LinkHistory& link);
+    /// The same without writing, while the file still belongs to a predecessor.
+    void observe(const LinkHistory& link);
+    [[nodiscard]] const PeerRecord& record() const { return record_; }
 
 private:
     void look_at_members(TimePoint now);
     void write();
 
-    std::filesystem::path file_;
+    std::string resource_;
+    std::filesystem::path folder_;
     const Clock& clock_;
     PeerRecord record_;
     std::optional<quorum::Members> members_;
     FileDescriptor open_;
     bool told_ = false;
 };
+
+/// Whether a watcher that has observed OWN since BEGUN can replace the one that wrote STORED
+/// without losing anything that a failover depends on. Pure.
+bool supersedes(const PeerRecord& own, const Result<PeerRecord>& stored, TimePoint begun,
+                TimePoint now);
 
 class LinkWatcher {
 public:
@@ -49,7 +58,8 @@ public:
     LinkWatcher& operator=(const LinkWatcher&) = delete;
     virtual ~LinkWatcher() = default;
 
-    /// Begin to watch; nothing happens when somebody watches already.
+    /// Begin to watch; nothing happens when somebody watches already, except that a watcher
+    /// of another release is replaced as soon as that is safe.
     virtual Status keep_watching() = 0;
     /// It ends by itself with the resource; this makes sure. Error timeout.
     virtual Status end(const Deadline& deadline) = 0;

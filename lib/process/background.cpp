@@ -1,9 +1,11 @@
 #include <twinsite/base/file.hpp>
 #include <twinsite/base/text.hpp>
 #include <twinsite/process/background.hpp>
+#include <twinsite/process/service.hpp>
 
 #include <fcntl.h>
 #include <fmt/format.h>
+#include <sys/stat.h>
 #include <sys/types.h>
 #include <unistd.h>
 
@@ -72,6 +74,11 @@ namespace {
 
 constexpr Milliseconds poll_interval{5};
 
+bool write_own_id(const FileDescriptor& lock) {
+    const std::string id = fmt::format("{}\n", ::getpid());
+    return ::pwrite(lock.get(), id.data(), id.size(), 0) == static_cast<ssize_t>(id.size());
+}
+
 } // namespace
 
 LockedBackground::LockedBackground(std::filesystem::path file, Clock& clock)
@@ -96,8 +103,7 @@ Status LockedBackground::begin(const std::function<void()>& work) const {
     }
     // The lock is the child's as much as ours, and stays when we end.
     return run_in_background(lock, [&] {
-        const std::string id = fmt::format("{}\n", ::getpid());
-        if (::pwrite(lock.get(), id.data(), id.size(), 0) == static_cast<ssize_t>(id.size())) {
+        if (write_own_id(lock)) {
             work();
         }
     });
@@ -108,6 +114,37 @@ std::optional<pid_t> LockedBackground::id() const {
     const auto id = parse_integer(trim(text.value_or("")), 2, INT32_MAX);
     // Alive: the number in the file is still the holder's.
     return id && alive() ? std::optional(static_cast<pid_t>(*id)) : std::nullopt;
+}
+
+std::optional<pid_t> LockedBackground::outdated() const {
+    const auto holder = id();
+    struct stat own {};
+    struct stat other {};
+    // These links lead to the program even after it has been deleted.
+    if (!holder || ::stat("/proc/self/exe", &own) != 0 ||
+        ::stat(fmt::format("/proc/{}/exe", *holder).c_str(), &other) != 0) {
+        return std::nullopt;
+    }
+    const bool same = own.st_dev == other.st_dev && own.st_ino == other.st_ino;
+    return same || program_was_replaced() ? std::nullopt : holder;
+}
+
+Result<FileDescriptor> LockedBackground::take_over(pid_t predecessor,
+                                                   const Deadline& deadline) const {
+    if (id() != predecessor) {
+        return fail(ErrorKind::conflict,
+                    fmt::format("process {} no longer holds {}", predecessor, file_.string()));
+    }
+    ::kill(predecessor, SIGKILL); // it must not clean up what its successor still needs
+    Result<FileDescriptor> lock;
+    poll_until(clock_, deadline, poll_interval, [&] {
+        lock = try_lock_file(file_);
+        return lock || lock.error().kind != ErrorKind::conflict;
+    });
+    if (lock && (::ftruncate(lock->get(), 0) != 0 || !write_own_id(*lock))) {
+        return fail(error_from_errno(errno, file_.string()));
+    }
+    return lock;
 }
 
 Status LockedBackground::end(const Deadline& deadline, Milliseconds timeout) const {
@@ -125,7 +162,7 @@ Status LockedBackground::end(const Deadline& deadline, Milliseconds timeout) con
     });
     if (!gone) {
         return fail(ErrorKind::timeout,
-                    fmt::format("the background process named in {} does not end", file_.string()));
+                    fmt::format("the background process named in {} did not exit", file_.string()));
     }
     std::error_code ignored;
     std::filesystem::remove(file_, ignored);

@@ -31,6 +31,15 @@ public:
     /// there is none. Error timeout when it does not go.
     Status end(const Deadline& deadline, Milliseconds timeout) const;
 
+    /// Its process id if it runs another program file than the caller, as it does after a package
+    /// upgrade. None if that is unknown, or if the caller's own program has been replaced.
+    [[nodiscard]] std::optional<pid_t> outdated() const;
+    /// Kills PREDECESSOR and makes the caller the holder for as long as it keeps the result. A
+    /// successor from run_in_background() calls this once it is ready, so the work has no gap.
+    /// Error conflict: PREDECESSOR is no longer the holder, or the lock was not free by DEADLINE.
+    [[nodiscard]] Result<FileDescriptor> take_over(pid_t predecessor,
+                                                   const Deadline& deadline) const;
+
 private:
     std::filesystem::path file_;
     Clock& clock_;

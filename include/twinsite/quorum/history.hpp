@@ -81,6 +81,8 @@ public:
     [[nodiscard]] Share share(std::uint32_t node, TimePoint since, TimePoint now) const;
     /// Somebody looked within the last LONGEST_GAP.
     [[nodiscard]] bool fresh(TimePoint now) const;
+    /// The time of the last take().
+    [[nodiscard]] TimePoint seen() const { return seen_; }
 
     /// A text of at most LIMIT bytes; the oldest memberships are left out when it gets longer.
     [[nodiscard]] std::string text(std::size_t limit) const;
