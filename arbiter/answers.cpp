@@ -136,8 +136,11 @@ Reply Arbiter::about_lun(std::string_view question, const Parted& parted) {
     }
     if (!trust_.covers(parted.lun) && !seen_.solos.contains(parted.lun) &&
         question != question::seize) {
-        return {Proof::refused, 0,
-                "the witness is new, and does not know whether the other site wrote it alone"};
+        return {
+            Proof::refused, 0,
+            !trust_.refusal().empty()
+                ? trust_.refusal()
+                : "the witness is new, and does not know whether the other site wrote it alone"};
     }
     prove_death(parted.peer);
     const Verdict verdict =

@@ -2,6 +2,7 @@
 
 #include <twinsite/arbiter/solo.hpp>
 #include <twinsite/base/file.hpp>
+#include <twinsite/base/format_version.hpp>
 #include <twinsite/base/text.hpp>
 #include <twinsite/log/log.hpp>
 
@@ -12,12 +13,33 @@
 
 namespace twinsite::arbiter {
 
+namespace {
+
+/// Error: the format is newer.
+Result<std::string> read_trust_record(const std::filesystem::path& file) {
+    const std::string text = read_file(file).value_or("");
+    const auto body = skip_version_line(text, file.string());
+    if (!body && is_newer_format(body.error())) {
+        return fail(body.error());
+    }
+    // The first LUN may be named "version". No number follows it then: the names are sorted.
+    return std::string(body.value_or(text));
+}
+
+} // namespace
+
 // The record: a line of LUNs, then the memory, which is anybody's text.
 Trust::Trust(std::filesystem::path record, const Clock& clock)
     : record_(std::move(record))
     , clock_(clock)
     , heard_since_(clock.now()) {
-    const std::string text = read_file(record_).value_or("");
+    const auto stored = read_trust_record(record_);
+    if (!stored) {
+        log::error("{}", stored.error().message);
+        refusal_ = stored.error().message;
+        return;
+    }
+    const std::string& text = *stored;
     if (const std::size_t end = text.find('\n'); end != std::string::npos) {
         const auto luns = split(text.substr(0, end));
         luns_ = {luns.begin(), luns.end()};
@@ -48,8 +70,9 @@ void Trust::note_whole(const std::string& lun) {
     }
     luns_.insert(lun);
     log::notice("the witness knows all about {}", lun);
-    const auto stored =
-        replace_file(record_, fmt::format("{}\n{}", fmt::join(luns_, " "), memory_), 0600);
+    const auto stored = read_trust_record(record_).and_then([&](const std::string& /*earlier*/) {
+        return replace_file(record_, fmt::format("{}\n{}", fmt::join(luns_, " "), memory_), 0600);
+    });
     if (!stored) {
         log::warning("{}", stored.error().message);
     }

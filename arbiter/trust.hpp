@@ -20,6 +20,8 @@ public:
     /// A monitor has found both copies of LUN the same.
     void note_whole(const std::string& lun);
     [[nodiscard]] bool covers(const std::string& lun) const { return luns_.contains(lun); }
+    /// The error if a newer release stored the record, otherwise "".
+    [[nodiscard]] const std::string& refusal() const { return refusal_; }
 
 private:
     std::filesystem::path record_;
@@ -27,6 +29,7 @@ private:
     std::string memory_;
     TimePoint heard_since_;
     Names luns_;
+    std::string refusal_;
 };
 
 } // namespace twinsite::arbiter

@@ -4,6 +4,7 @@
 
 #include <twinsite/attrd/node_attribute.hpp>
 #include <twinsite/base/file.hpp>
+#include <twinsite/base/format_version.hpp>
 #include <twinsite/base/text.hpp>
 #include <twinsite/config/topology_file.hpp>
 #include <twinsite/log/log.hpp>
@@ -45,13 +46,24 @@ Status set_or_remove(std::string_view name, const std::string& value,
     return value.empty() ? attribute.remove(deadline) : attribute.set(value, deadline);
 }
 
+/// The error if a newer release stored FILE, otherwise "".
+std::string newer_health_format(const std::filesystem::path& file) {
+    const std::string text = read_file(file).value_or("");
+    const auto body = skip_version_line(text, file.string());
+    return !body && is_newer_format(body.error()) ? body.error().message : "";
+}
+
 State play_round(State state, const HealthOptions& options, std::uint64_t machine_checks) {
     const SystemClock clock;
     Reading reading = read_sensors(options.sensors);
     reading.machine_checks = machine_checks;
     state.health.take(std::move(reading), clock.now());
     state.trouble.clear();
-    if (const std::string text = state.health.to_text(); text != state.saved) {
+    if (!state.refusal.empty()) {
+        state.refusal = newer_health_format(options.state);
+    }
+    if (const std::string text = state.health.to_text();
+        state.refusal.empty() && text != state.saved) {
         const Status saved = make_state_folder(options.state.parent_path()).and_then([&] {
             return replace_file(options.state, text);
         });
@@ -60,6 +72,9 @@ State play_round(State state, const HealthOptions& options, std::uint64_t machin
     }
     // What is not green is said in each round: Pacemaker forgets it when it restarts.
     const Symptom worst = worst_of(state.health.shown());
+    if (!state.refusal.empty() && worst.level != Level::red) {
+        return state; // the file may say red, so the attribute must not be lowered
+    }
     if (worst.level != Level::green || state.published != Symptom()) {
         process::SystemCommandRunner runner;
         const auto published =
@@ -106,7 +121,20 @@ HealthWatch::HealthWatch(HealthOptions options, const Clock& clock)
     : options_(std::move(options))
     , clock_(clock)
     , state_{Health(options_.hold), read_file(options_.state).value_or("")} {
-    state_.health.restore(state_.saved, clock.now());
+    state_.refusal = newer_health_format(options_.state);
+    if (state_.refusal.empty()) {
+        state_.health.restore(state_.saved, clock.now());
+    } else {
+        log::error("{}", state_.refusal);
+    }
+}
+
+Symptoms HealthWatch::shown() const {
+    Symptoms symptoms = state_.health.shown();
+    if (!state_.refusal.empty()) {
+        symptoms["history"] = {Level::yellow, state_.refusal};
+    }
+    return symptoms;
 }
 
 void HealthWatch::turn(std::uint64_t machine_checks) {

@@ -37,7 +37,7 @@ public:
     /// An admin has repaired something: only what the sensors say from now on counts.
     void begin_anew() { anew_ = true; }
 
-    [[nodiscard]] Symptoms shown() const { return state_.health.shown(); }
+    [[nodiscard]] Symptoms shown() const;
     /// For people.
     [[nodiscard]] std::string text() const;
 
@@ -46,6 +46,7 @@ public:
         std::string saved{};
         std::optional<Symptom> published{}; ///< none: not known
         std::string trouble{};              ///< of the last round
+        std::string refusal{};              ///< the error while the state file has a newer format
     };
 
 private:

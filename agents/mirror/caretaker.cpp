@@ -6,6 +6,7 @@
 
 #include <twinsite/attrd/node_attribute.hpp>
 #include <twinsite/base/file.hpp>
+#include <twinsite/base/format_version.hpp>
 #include <twinsite/base/text.hpp>
 #include <twinsite/log/log.hpp>
 #include <twinsite/mirror/fence.hpp>
@@ -63,6 +64,9 @@ Status store(const std::filesystem::path& file, std::string_view text) {
 /// Why this copy may lack what the other side wrote, from what is on record; "" when nothing says
 /// so. A record that cannot be read may hold anything.
 std::string doubt(const Result<Memory>& memory, const std::string& resource) {
+    if (!memory && is_newer_format(memory.error())) {
+        return memory.error().message;
+    }
     if (!memory || memory->incomplete) {
         return fmt::format("what {} went through is not known ({}): connect it with its peer, or "
                            "when that is gone for good twinsite go-live",
@@ -79,6 +83,12 @@ std::string doubt(const Result<Memory>& memory, const std::string& resource) {
     return memory->peer_is_ahead ? "the peer has written what this copy lacks: bring it back, or "
                                    "when it is gone for good twinsite go-live"
                                  : "";
+}
+
+/// The error if a newer release stored RECORD, otherwise "".
+template <typename Record>
+std::string newer_format(const Result<Record>& record) {
+    return !record && is_newer_format(record.error()) ? record.error().message : "";
 }
 
 bool any_connected(const Observation& seen) {
@@ -164,6 +174,7 @@ void LocalCaretaker::remember(const std::function<void(Memory&)>& change,
 
 std::vector<std::string> LocalCaretaker::look_after(const Observation& seen, const Assessment& now,
                                                     const Deadline& deadline) {
+    trouble_ = Trouble::other;
     const Options options = noted_options();
     std::vector<std::string> warnings{
         pool_warning(options, seen, deadline), link_warning(seen),
@@ -203,11 +214,18 @@ std::vector<std::string> LocalCaretaker::look_after(const Observation& seen, con
                                  memory.peer_is_ahead || !memory.banned_node.empty())) {
         clean_up(memory, deadline);
     } else {
-        warnings.insert(warnings.begin(), {split_brain_warning(memory, seen, deadline),
-                                           verify_warning(memory, seen, now, deadline)});
+        warnings.insert(
+            warnings.begin(),
+            {split_brain_warning(memory, seen, deadline),
+             newer_format(loaded).empty() ? verify_warning(memory, seen, now, deadline) : ""});
     }
-    warnings.insert(warnings.begin(), review_fencing(seen, resource_, folders_, runner_, now_(),
-                                                     deadline.within(clock_, review_timeout)));
+    const std::string suspended = review_fencing(seen, resource_, folders_, runner_, now_(),
+                                                 deadline.within(clock_, review_timeout));
+    // Exit reasons are truncated, so the worst comes first.
+    warnings.insert(warnings.begin() + (trouble_ == Trouble::split_brain ? 1 : 0),
+                    {newer_format(loaded), newer_format(read_record(folders_.run, resource_))});
+    warnings.insert(warnings.begin(), suspended);
+    trouble_ = suspended.empty() ? trouble_ : Trouble::suspended_io;
     std::erase(warnings, "");
     return warnings;
 }
@@ -277,6 +295,7 @@ std::string LocalCaretaker::split_brain_warning(const Memory& memory, const Obse
 
 std::string LocalCaretaker::show_split_brain(SplitBrain split, const Memory& memory,
                                              const Observation& seen, const Deadline& deadline) {
+    trouble_ = Trouble::split_brain;
     const auto ours = parse_generations(split.generation);
     if (split.ancestor.empty() && ours) {
         const auto shown = shown_generations(resource_, runner_, deadline.within(clock_, timeout));
@@ -321,8 +340,9 @@ std::string LocalCaretaker::held_back(const Observation& seen, const Deadline& d
         }
     }
     // A peer that has lost its disk is connected, and yet cannot send what this copy lacks.
-    const bool stays_behind = memory && memory->peer_is_ahead && seen.role != Role::primary &&
-                              !has_several_peers(seen) && !is_whole(seen);
+    const bool may_be_behind = memory ? memory->peer_is_ahead : is_newer_format(memory.error());
+    const bool stays_behind =
+        may_be_behind && seen.role != Role::primary && !has_several_peers(seen) && !is_whole(seen);
     if (!is_on_its_own(seen) && !stays_behind) {
         return {};
     }
@@ -364,6 +384,9 @@ bool LocalCaretaker::hold_may_pass(const Observation& seen) const {
 
 std::string LocalCaretaker::missing_since_contact(const Observation& seen) const {
     const auto record = read_record(folders_.run, resource_);
+    if (std::string refusal = newer_format(record); !refusal.empty()) {
+        return refusal;
+    }
     if (has_several_peers(seen)) {
         return missing_writes(record.value_or(PeerRecord{}), seen, clock_.now());
     }
@@ -403,10 +426,10 @@ void LocalCaretaker::withdraw(const Deadline& deadline) {
 bool LocalCaretaker::must_be_told_anew(const std::string& reason) {
     const auto file = RunState(folders_.run, resource_).told();
     const std::string told = read_file(file, 64).value_or("");
-    const std::string kind = reason.empty()                     ? ""
-                             : reason.starts_with("SPLIT")      ? "split"
-                             : reason.starts_with("I/O STANDS") ? "standing"
-                                                                : "other";
+    const std::string kind = reason.empty()                      ? ""
+                             : trouble_ == Trouble::split_brain  ? "split"
+                             : trouble_ == Trouble::suspended_io ? "standing"
+                                                                 : "other";
     if (kind == told) {
         return false;
     }

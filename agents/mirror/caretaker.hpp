@@ -34,8 +34,8 @@ public:
     virtual std::vector<std::string> look_after(const Observation& seen, const Assessment& now,
                                                 const Deadline& deadline) = 0;
     /// Pacemaker keeps the reason it got first while the exit code stays the same. True once when
-    /// REASON is a split brain or standing I/O and the last one told was not, and when I/O goes on:
-    /// then the code has to change.
+    /// look_after() has found a split brain or suspended I/O that the last reason did not report,
+    /// and when I/O resumes: then the code has to change. Only whether REASON is empty matters.
     virtual bool must_be_told_anew(const std::string& reason) = 0;
     /// Why this unpromoted side waits for the operator before it is promoted: a split brain that
     /// nobody has resolved. "" when it does not.
@@ -118,6 +118,8 @@ public:
     [[nodiscard]] bool knows_options(const Observation& seen) const override;
 
 private:
+    enum class Trouble { other, split_brain, suspended_io };
+
     std::string split_brain_warning(const Memory& memory, const Observation& seen,
                                     const Deadline& deadline);
     std::string show_split_brain(SplitBrain split, const Memory& memory, const Observation& seen,
@@ -152,6 +154,7 @@ private:
     SplitWatch split_watch_;
     ShownFacts facts_;
     Arbitration arbitration_;
+    Trouble trouble_ = Trouble::other; ///< the worst that look_after() found last
 };
 
 } // namespace twinsite::mirror

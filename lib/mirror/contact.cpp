@@ -1,4 +1,5 @@
 #include <twinsite/base/file.hpp>
+#include <twinsite/base/format_version.hpp>
 #include <twinsite/base/text.hpp>
 #include <twinsite/mirror/contact.hpp>
 #include <twinsite/mirror/observation.hpp>
@@ -102,6 +103,7 @@ std::string text_of(const PeerRecord& record) {
 }
 
 Result<PeerRecord> parse_record(std::string_view text) {
+    text = TRY(skip_version_line(text, "the peer record"));
     const auto first = text.find('\n');
     const auto last = text.find("\nend\n");
     if (first == std::string_view::npos || last == std::string_view::npos || last < first) {
@@ -116,8 +118,10 @@ Result<PeerRecord> parse_record(std::string_view text) {
 }
 
 Result<PeerRecord> read_record(const std::filesystem::path& folder, std::string_view resource) {
-    const auto text = read_file(RunState(folder, resource).peer(), 2 * record_size);
-    return text ? parse_record(*text) : fail(text.error());
+    const auto file = RunState(folder, resource).peer();
+    const std::string text = TRY(read_file(file)); // a newer format may exceed record_size
+    return parse_record(text).map_error(
+        [&](const Error& error) { return error.in(file.string()); });
 }
 
 Result<Contact> read_contact(const std::filesystem::path& folder, std::string_view resource) {

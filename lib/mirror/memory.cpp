@@ -1,4 +1,5 @@
 #include <twinsite/base/file.hpp>
+#include <twinsite/base/format_version.hpp>
 #include <twinsite/mirror/memory.hpp>
 #include <twinsite/mirror/observation.hpp>
 #include <twinsite/mirror/run_state.hpp>
@@ -97,6 +98,34 @@ Json json_of(const Memory& memory) {
     return all;
 }
 
+Result<Json> read_document(const std::filesystem::path& file) {
+    constexpr int deepest = 16; // copying and writing recurse
+    const std::string text = TRY(read_file(file));
+    Json all = Json::parse(
+        text, [](int depth, Json::parse_event_t, Json&) { return depth <= deepest; }, false);
+    if (!all.is_object()) {
+        return fail(ErrorKind::protocol, fmt::format("{} is damaged", file.string()));
+    }
+    TRY(check_json_version(all, file.string()));
+    return all;
+}
+
+/// SPARE takes precedence, but must not hide a FILE that may not be overwritten.
+Result<Json> current_document(const std::filesystem::path& file,
+                              const std::filesystem::path& spare) {
+    auto stored = read_document(file);
+    if (!stored && is_newer_format(stored.error())) {
+        return stored;
+    }
+    if (auto later = read_document(spare); later || later.error().kind == ErrorKind::protocol) {
+        return later;
+    }
+    if (!stored && stored.error().kind == ErrorKind::not_found) {
+        return Json::object();
+    }
+    return stored;
+}
+
 } // namespace
 
 MemoryFile::MemoryFile(std::filesystem::path folder, const std::filesystem::path& spare,
@@ -106,23 +135,16 @@ MemoryFile::MemoryFile(std::filesystem::path folder, const std::filesystem::path
     , spare_(RunState(spare, resource).spare_memory()) {}
 
 Result<Memory> MemoryFile::load() const {
-    auto text = read_file(spare_);
-    if (!text) {
-        text = read_file(file_);
-    }
-    if (!text) {
-        return text.error().kind == ErrorKind::not_found ? Result<Memory>(Memory{})
-                                                         : fail(text.error());
-    }
-    const Json all = Json::parse(*text, nullptr, false);
-    if (!all.is_object()) {
-        return fail(ErrorKind::protocol, fmt::format("{} is damaged", file_.string()));
-    }
-    return memory_of(all);
+    return current_document(file_, spare_).map(memory_of);
 }
 
 Status MemoryFile::store(const Memory& memory) const {
-    const std::string text = json_of(memory).dump(1) + "\n";
+    // A later release may have added keys without changing the version.
+    Json all = current_document(file_, spare_).value_or(Json::object());
+    all.erase("bans-to-lift");
+    all.erase("split-brain");
+    all.update(json_of(memory));
+    const std::string text = all.dump(1) + "\n";
     std::error_code ignored;
     if (const auto stored = replace_file(file_, text, 0600); !stored) {
         std::filesystem::create_directories(spare_.parent_path(), ignored);
@@ -148,6 +170,9 @@ Status MemoryFile::update(const std::function<void(Memory&)>& change, Clock& clo
         return fail(lock.error());
     }
     const auto loaded = load();
+    if (!loaded && is_newer_format(loaded.error())) {
+        return fail(loaded.error());
+    }
     const Memory before = loaded ? *loaded : Memory{.incomplete = true};
     Memory after = before;
     change(after);

@@ -1,6 +1,7 @@
 // JSON into a model. What a file may say is in fencing/netpdu/model.schema.json too.
 #include "json_reader.hpp"
 
+#include <twinsite/base/format_version.hpp>
 #include <twinsite/base/text.hpp>
 #include <twinsite/power/model.hpp>
 
@@ -241,8 +242,8 @@ HttpModel http_of(const JsonView& view) {
 }
 
 Model model_of(const JsonView& view) {
-    view.only({"$schema", "name", "title", "vendor", "devices", "verified_against", "source",
-               "notes", "snmp", "http"});
+    view.only({"$schema", "version", "name", "title", "vendor", "devices", "verified_against",
+               "source", "notes", "snmp", "http"});
     Model model{.name = view.at("name").text(),
                 .family = {},
                 .title = view.at("title").text(),
@@ -304,7 +305,12 @@ std::vector<Model> models_of(nlohmann::json document) {
 
 Result<std::vector<Model>> parse_models(std::string_view json) {
     try {
-        return models_of(nlohmann::json::parse(json, nullptr, true, true));
+        auto document = nlohmann::json::parse(json, nullptr, true, true);
+        if (auto supported = check_json_version(document, "the model"); !supported) {
+            supported.error().kind = ErrorKind::invalid_config;
+            return fail(supported.error());
+        }
+        return models_of(std::move(document));
     } catch (const JsonError& reason) {
         return fail(ErrorKind::invalid_config, reason.message);
     } catch (const nlohmann::json::exception& error) {

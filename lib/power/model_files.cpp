@@ -104,6 +104,9 @@ Result<Model> load_model(const std::filesystem::path& folder, std::string_view n
         if (auto model = called(products->models, name)) {
             return std::move(*model);
         }
+        if (!products->rejected.empty()) {
+            return fail(ErrorKind::invalid_config, products->rejected.front());
+        }
     }
     std::vector<std::string> names;
     if (const auto all = load_models(folder)) {

@@ -1,3 +1,4 @@
+#include <twinsite/base/format_version.hpp>
 #include <twinsite/base/text.hpp>
 #include <twinsite/quorum/history.hpp>
 
@@ -13,7 +14,7 @@ namespace twinsite::quorum {
 
 namespace {
 
-constexpr std::string_view first_line = "memberships 1";
+constexpr std::string_view history_keyword = "memberships";
 /// Who joined was not always written.
 constexpr std::size_t fewest_words = 7;
 constexpr std::size_t most_words = 8;
@@ -180,7 +181,7 @@ Share History::share(std::uint32_t node, TimePoint since, TimePoint now) const {
 }
 
 std::string History::text(std::size_t limit) const {
-    std::string all = fmt::format("{} {}\n", first_line, ms(seen_));
+    std::string all = fmt::format("{} 1 {}\n", history_keyword, ms(seen_));
     std::string rings;
     for (auto each = entries_.rbegin(); each != entries_.rend(); ++each) {
         const std::string line = line_of(ms(each->since), each->ring);
@@ -195,15 +196,17 @@ std::string History::text(std::size_t limit) const {
 Result<History> History::parse(std::string_view text) {
     const Error damaged{ErrorKind::protocol, "the record of memberships is damaged"};
     const auto all = lines(text);
-    if (all.empty() || !all[0].starts_with(first_line)) {
+    const auto heading = split(all.empty() ? "" : all[0]);
+    if (heading.size() < 2 || heading[0] != history_keyword) {
         return fail(damaged);
     }
+    TRY(check_format_version(heading[1], "the membership history"));
     const auto time = [&](std::string_view word) {
         return parse_integer(word, 0, std::numeric_limits<std::int64_t>::max() / 2'000'000)
             .map([](std::int64_t number) { return TimePoint(Milliseconds(number)); });
     };
     History history;
-    const auto seen = time(trim(all[0].substr(first_line.size())));
+    const auto seen = heading.size() == 3 ? time(heading[2]) : fail(damaged);
     if (!seen) {
         return fail(damaged);
     }

@@ -72,12 +72,24 @@ public:
 
     Result<Answer> commit(const arbiter::Transaction& transaction,
                           const Deadline& deadline) override {
+        auto answer = commit_if_version_unchanged(transaction, deadline);
+        if (answer && !answer->done && answer->version_revision != version_revision_) {
+            version_revision_ = answer->version_revision; // a supported version, or it had failed
+            return commit_if_version_unchanged(transaction, deadline);
+        }
+        return answer;
+    }
+
+private:
+    /// The version is a condition of the transaction, so no write can reach keys of a newer format.
+    Result<Answer> commit_if_version_unchanged(arbiter::Transaction transaction,
+                                               const Deadline& deadline) {
+        transaction.when.push_back({std::string(version_key), version_revision_});
         const auto said =
             TRY(ask("/v3/kv/txn", transaction_body(transaction, prefix_, lease_), deadline));
         return read_answer(said, prefix_);
     }
 
-private:
     /// The member that answered last, then the others. Where none helps, what one of them said
     /// tells more than the silence of another. One that has had no time is the first the next time.
     Result<std::string> ask(const std::string& path, const std::string& body,
@@ -104,6 +116,7 @@ private:
     std::size_t now_ = 0;
     std::string prefix_;
     std::int64_t lease_ = 0;
+    std::int64_t version_revision_ = 0;
 };
 
 } // namespace

@@ -1,5 +1,6 @@
 #include "lib/witness/messages.hpp"
 
+#include <twinsite/base/format_version.hpp>
 #include <twinsite/base/text.hpp>
 
 #include <algorithm>
@@ -100,7 +101,14 @@ Result<Answer> read_answer(const std::string& body, std::string_view prefix) {
                                number_in(value, "mod_revision")});
         }
     }
-    return Answer{answer.value("succeeded", json()) == json(true), arbiter::read_entries(entries)};
+    std::int64_t version_revision = 0;
+    if (const auto version = std::ranges::find(entries, version_key, &arbiter::Entry::key);
+        version != entries.end()) {
+        TRY(check_format_version(trim(version->value), "the data under " + std::string(prefix)));
+        version_revision = version->revision;
+    }
+    return Answer{answer.value("succeeded", json()) == json(true), arbiter::read_entries(entries),
+                  version_revision};
 }
 
 std::string read_refusal(std::string_view body) {

@@ -12,6 +12,9 @@
 
 namespace twinsite::witness {
 
+/// Holds the format version of all keys of a cluster. Version 1 does not write it.
+inline constexpr std::string_view version_key = "version";
+
 /// For /v3/kv/txn: TRANSACTION, and everything below PREFIX either way.
 std::string transaction_body(const arbiter::Transaction& transaction, std::string_view prefix,
                              std::int64_t lease);

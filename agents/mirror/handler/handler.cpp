@@ -5,6 +5,7 @@
 
 #include <twinsite/attrd/node_attribute.hpp>
 #include <twinsite/base/file.hpp>
+#include <twinsite/base/format_version.hpp>
 #include <twinsite/base/text.hpp>
 #include <twinsite/log/log.hpp>
 #include <twinsite/mirror/fence.hpp>
@@ -270,6 +271,10 @@ FenceVerdict Handler::judge(const PeerInCluster& seen, const Observation& local,
                            .votes = votes(seen.peer_id, record, deadline),
                            .peer_is_ahead = memory && memory->peer_is_ahead,
                            .loss_accepted = loss_is_accepted(seen.accepted_loss, adapters_.now())};
+    if (!memory && is_newer_format(memory.error()) && local.role != Role::primary &&
+        !question.loss_accepted) {
+        return {.answer = FenceAnswer::failed, .reason = memory.error().message};
+    }
     if (local.role == Role::primary && !two_primaries_) {
         two_primaries_ = two_primaries(deadline); // before it is urgent
     }

@@ -77,7 +77,7 @@ public:
     [[nodiscard]] Result<Memory> load() const;
     /// Load, change, store; under a lock that the agent and DRBD's handlers share. A file that
     /// cannot be understood is replaced, by one that is incomplete. Nothing is written when CHANGE
-    /// changed nothing.
+    /// changed nothing. A file of a newer format version is an error, and stays as it is.
     Status update(const std::function<void(Memory&)>& change, Clock& clock,
                   const Deadline& deadline) const;
 

@@ -25,6 +25,7 @@ struct Access {
 struct Answer {
     bool done = false; ///< the conditions held
     arbiter::WitnessState state{};
+    std::int64_t version_revision = 0; ///< of the key with the format version; 0 if it is absent
 };
 
 class Witness {

@@ -68,6 +68,19 @@ TEST_F(WitnessTest, a_lun_is_written_alone_by_one_site_only) {
     EXPECT_TRUE(seen().solos.empty());
 }
 
+TEST_F(WitnessTest, keys_of_a_newer_release_are_refused_and_not_changed) {
+    EXPECT_TRUE(commit(*other, {{}, {{"version", "1"}}}).done);
+    EXPECT_TRUE(commit(*one, {{}, {{"solo/red", "a"}}}).done);
+    EXPECT_FALSE(other->commit({{}, {{"version", "2"}}}, soon()));
+    for (int attempt = 0; attempt < 2; ++attempt) {
+        // If this write took effect, the answer would be of version 1 again.
+        const auto refused = one->commit({{}, {{"version", "1"}}}, soon());
+        ASSERT_FALSE(refused);
+        EXPECT_NE(refused.error().message.find("twinsite/test/ has format version 2"),
+                  std::string::npos);
+    }
+}
+
 TEST_F(WitnessTest, to_be_there_needs_no_more_writing) {
     ASSERT_TRUE(one->renew_lease(Milliseconds(5'000), soon()));
     const arbiter::Presence a1{"boot-a1", "7", {"a1", "a2"}, true};

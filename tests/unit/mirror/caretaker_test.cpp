@@ -410,14 +410,39 @@ TEST_F(CaretakerOfRed, a_flapping_link_is_shown) {
 }
 
 TEST_F(CaretakerOfRed, a_split_brain_that_follows_another_trouble_is_told_anew_once) {
-    const std::string split = "SPLIT BRAIN since yesterday";
+    const auto told_anew = [&](const Observation& seen) {
+        auto monitor = caretaker();
+        monitor.look_after(seen, assess(seen, ScoreTable{}), deadline);
+        return monitor.must_be_told_anew("any wording");
+    };
     EXPECT_FALSE(caretaker().must_be_told_anew(""));
     EXPECT_FALSE(caretaker().must_be_told_anew("not replicated"));
-    EXPECT_TRUE(caretaker().must_be_told_anew(split));
-    EXPECT_FALSE(caretaker().must_be_told_anew(split));
-    EXPECT_FALSE(caretaker().must_be_told_anew(split));
+    remember([](Memory& memory) { memory.split_brain = SplitBrain{.detected = 5}; });
+    EXPECT_TRUE(told_anew(alone()));
+    EXPECT_FALSE(told_anew(alone()));
+    EXPECT_FALSE(told_anew(alone()));
     EXPECT_FALSE(caretaker().must_be_told_anew(""));
-    EXPECT_FALSE(caretaker().must_be_told_anew(split)) << "the code changes by itself";
+    EXPECT_FALSE(told_anew(alone())) << "the code changes by itself";
+
+    auto suspended = alone();
+    suspended.suspended = "user";
+    EXPECT_TRUE(told_anew(suspended));
+    EXPECT_FALSE(told_anew(suspended));
+    EXPECT_TRUE(caretaker().must_be_told_anew("not replicated")) << "I/O has resumed";
+}
+
+TEST_F(CaretakerOfRed, a_record_of_a_newer_release_is_reported_and_prevents_a_takeover) {
+    Observation apart = alone();
+    apart.role = Role::secondary;
+    for (const auto& [name, text] : {std::pair("state/red.json", R"({"version": 2})"),
+                                     std::pair("run/red.peer", "version 2\n")}) {
+        const auto stored = scratch.write(name, text);
+        const auto refusal = ::testing::AllOf(HasSubstr(name), HasSubstr("has format version 2"));
+        EXPECT_THAT(look(whole()), refusal);
+        EXPECT_EQ(caretaker().held_back(whole(), deadline), "");
+        EXPECT_THAT(caretaker().held_back(apart, deadline), refusal);
+        std::filesystem::remove(stored);
+    }
 }
 
 TEST_F(CaretakerOfRed, names_that_are_not_plain_reach_no_xml) {

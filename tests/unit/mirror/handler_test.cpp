@@ -6,6 +6,7 @@
 #include "tests/unit/mirror/fake_cluster.hpp"
 #include "tests/unit/mirror/fake_mirror.hpp"
 
+#include <twinsite/base/file.hpp>
 #include <twinsite/base/text.hpp>
 
 #include <fmt/format.h>
@@ -54,6 +55,15 @@ TEST_F(FenceHandler, the_ban_of_an_earlier_loss_is_replaced_because_somebody_may
     EXPECT_EQ(answer(), 4);
     EXPECT_TRUE(cluster.banned());
     EXPECT_NE(cluster.ban, first);
+}
+
+TEST_F(FenceHandler, a_record_of_a_newer_release_stops_a_promotion_but_no_running_primary) {
+    static_cast<void>(scratch.write("state/red.json", R"({"version": 2})"));
+    EXPECT_EQ(answer(), 4);
+    drbd.now.role = Role::secondary;
+    EXPECT_EQ(answer(), 1);
+    EXPECT_NE(read_file(scratch.path() / "run/red.refusal").value().find("has format version 2"),
+              std::string::npos);
 }
 
 TEST_F(FenceHandler, a_cut_that_corosync_has_not_noticed_proves_nothing) {
