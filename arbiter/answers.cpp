@@ -27,7 +27,7 @@ Reply Arbiter::done(const Verdict& verdict, const std::optional<Transaction>& tr
         return reply(verdict);
     }
     if (!transaction) {
-        return {Proof::refused, 0, "the other site has it"};
+        return {Proof::refused, 0, "the other site holds the LUN"};
     }
     return commit(*transaction) ? reply(verdict)
                                 : Reply{Proof::not_yet, 0, "the witness has not confirmed it yet"};
@@ -48,7 +48,7 @@ std::string Arbiter::copies_beside(const std::string& host) const {
 /// A host that is gone: what may be done about it.
 Reply Arbiter::about_host(std::string_view question, const std::string& host) {
     if (plan_.hosts.site_of(host).empty()) {
-        return {Proof::refused, 0, fmt::format("{} is no host of the cluster", printable(host))};
+        return {Proof::refused, 0, fmt::format("{} is not a cluster node", printable(host))};
     }
     const Standing here = standing();
     if (question == question::copies) {
@@ -60,7 +60,7 @@ Reply Arbiter::about_host(std::string_view question, const std::string& host) {
                          (question == question::condemn && !members_.contains(host));
         return may && enough ? Reply{Proof::given, 0, "these hosts are quorate without the witness"}
                              : Reply{Proof::refused, 0,
-                                     fmt::format("the witness is needed: {}", witness_error_)};
+                                     fmt::format("the witness is required: {}", witness_error_)};
     }
     if (question == question::contained) {
         Reply contained = reply(is_contained(plan_.hosts, here, seen_, host));
@@ -73,14 +73,14 @@ Reply Arbiter::about_host(std::string_view question, const std::string& host) {
         return done(may_fence(plan_.hosts, here, seen_, host), condemn(seen_, plan_.hosts, host));
     }
     if (question == question::confirmed && seen_.shows_life(host, members_)) {
-        return {Proof::refused, 0, fmt::format("{} shows signs of life", host)};
+        return {Proof::refused, 0, fmt::format("{} is still active", host)};
     }
     if (question == question::off || question == question::confirmed) {
         return done({Proof::given, fmt::format("{} is off", host)},
                     record_death(seen_, host, false));
     }
     if (seen_.is_dead(host) && !members_.contains(host)) {
-        return {Proof::given, 0, fmt::format("{} is proven dead", host)};
+        return {Proof::given, 0, fmt::format("{} is confirmed down", host)};
     }
     return done(is_dead_by_time(plan_.hosts, here, seen_, host, silence_of(host), plan_.bounds),
                 record_death(seen_, host, true));
@@ -89,25 +89,27 @@ Reply Arbiter::about_host(std::string_view question, const std::string& host) {
 Reply Arbiter::about_member(const std::string& host) const {
     const auto since = member_since_.find(host);
     if (since == member_since_.end()) {
-        return {Proof::refused, 0, fmt::format("{} is no member", printable(host))};
+        return {Proof::refused, 0, fmt::format("{} is not a member", printable(host))};
     }
     const auto ms =
         std::chrono::duration_cast<Milliseconds>(adapters_.clock.now() - since->second).count();
     return has_lease() || members_.size() > plan_.hosts.quorum()
                ? Reply{Proof::given, ms, fmt::format("{} is a member", host)}
-               : Reply{Proof::not_yet, ms,
-                       fmt::format("without {} and the witness the others would end too", host)};
+               : Reply{
+                     Proof::not_yet, ms,
+                     fmt::format("without {} and the witness, the remaining nodes would self-fence",
+                                 host)};
 }
 
 Reply Arbiter::about_other_copy(const std::string& lun) const {
     if (const auto its = plan_.luns.find(lun); its != plan_.luns.end()) {
         for (const std::string& host : without(its->second.copies, members_)) {
             if (!seen_.is_dead(host)) {
-                return {Proof::given, 0, fmt::format("{} is beyond a cut", host)};
+                return {Proof::given, 0, fmt::format("{} is in another partition", host)};
             }
         }
     }
-    return {Proof::refused, 0, "no copy of it lives beyond a cut"};
+    return {Proof::refused, 0, "no replica is active in another partition"};
 }
 
 void Arbiter::prove_death(const std::string& host) {
@@ -128,7 +130,7 @@ void Arbiter::prove_death(const std::string& host) {
 /// A LUN whose copies have lost each other: whether the one here is written alone.
 Reply Arbiter::about_lun(std::string_view question, const Parted& parted) {
     if (!has_lease() || !witness_error_.empty()) {
-        return {Proof::not_yet, 0, fmt::format("the witness does not answer: {}", witness_error_)};
+        return {Proof::not_yet, 0, fmt::format("the witness is unavailable: {}", witness_error_)};
     }
     if (question == question::go_on) {
         return done(may_go_on(standing(), decision_, parted, plan_.notice),
@@ -136,11 +138,10 @@ Reply Arbiter::about_lun(std::string_view question, const Parted& parted) {
     }
     if (!trust_.covers(parted.lun) && !seen_.solos.contains(parted.lun) &&
         question != question::seize) {
-        return {
-            Proof::refused, 0,
-            !trust_.refusal().empty()
-                ? trust_.refusal()
-                : "the witness is new, and does not know whether the other site wrote it alone"};
+        return {Proof::refused, 0,
+                !trust_.refusal().empty()
+                    ? trust_.refusal()
+                    : "the witness is new and does not know whether the other site has newer data"};
     }
     prove_death(parted.peer);
     const Verdict verdict =
@@ -149,7 +150,7 @@ Reply Arbiter::about_lun(std::string_view question, const Parted& parted) {
         return done(
             seen_.is_dead(parted.peer)
                 ? Verdict{Proof::given, "an operator accepts the loss"}
-                : Verdict{Proof::refused, fmt::format("{} is not proven dead", parted.peer)},
+                : Verdict{Proof::refused, fmt::format("{} is not confirmed down", parted.peer)},
             seize(seen_, parted.lun, asker(), parted.peer));
     }
     if (question == question::would_promote) {
@@ -165,12 +166,12 @@ Reply Arbiter::about_solo(std::string_view question, const std::string& lun,
                           std::int64_t revision) {
     const auto solo = seen_.solos.find(lun);
     if (solo == seen_.solos.end()) {
-        return {Proof::refused, 0, "nobody writes it alone"};
+        return {Proof::refused, 0, "no site has unreplicated writes"};
     }
     if (question == question::solo) {
         return {Proof::given, solo->second.revision, solo->second.site};
     }
-    return done({Proof::given, "both copies are the same again"},
+    return done({Proof::given, "both replicas are in sync again"},
                 end_solo(lun, {solo->second.site, revision}));
 }
 
@@ -226,7 +227,7 @@ Reply Arbiter::answer(const std::vector<std::string>& words) {
     if (question == question::luns) {
         const auto vm = plan_.vms.find(name);
         return vm == plan_.vms.end()
-                   ? Reply{Proof::refused, 0, "no VM of the topology"}
+                   ? Reply{Proof::refused, 0, "the VM is not in the topology"}
                    : Reply{Proof::given, 0, fmt::format("{}", fmt::join(vm->second, " "))};
     }
     if (const auto looked = look(); !looked) {
@@ -257,8 +258,7 @@ Reply Arbiter::answer(const std::vector<std::string>& words) {
     const bool unpromoted = words.size() == 4 && words[3] == question::peer_was_unpromoted;
     if (!parted || words.size() != (unpromoted ? 4U : 3U) || !lost_for || lun == plan_.luns.end()) {
         return {Proof::refused, 0,
-                fmt::format("\"{}\" is no question that the arbiter knows",
-                            printable(join(words, " ")))};
+                fmt::format("unknown arbiter request \"{}\"", printable(join(words, " ")))};
     }
     const Names others = without(lun->second.copies, {plan_.own});
     return about_lun(question, {name, lun->second.home, others.empty() ? "" : *others.begin(),

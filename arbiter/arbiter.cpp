@@ -19,9 +19,9 @@ constexpr Milliseconds written_at_least_every{600'000};
 constexpr Milliseconds longest_doubt{6'000};
 
 std::string_view word(Vote vote) {
-    return vote == Vote::yes  ? "votes for"
-           : vote == Vote::no ? "votes against"
-                              : "has no vote yet for";
+    return vote == Vote::yes  ? "voting for"
+           : vote == Vote::no ? "voting against"
+                              : "no decision yet for";
 }
 
 } // namespace
@@ -38,8 +38,8 @@ void Arbiter::adopt(const Plan& plan) {
     plan_.vms = plan.vms;
     plan_.stopped = plan.stopped;
     if (plan.hosts.by_site != plan_.hosts.by_site || plan.witness.urls != plan_.witness.urls) {
-        log::warning("the topology has other hosts or another witness: restart twinsite-arbiter on "
-                     "one host after the other, while the sites see each other");
+        log::warning("the hosts or the witness changed in the topology: restart twinsite-arbiter "
+                     "on one host at a time while the inter-site link is up");
     }
 }
 
@@ -135,20 +135,20 @@ void Arbiter::turn() {
             return;
         }
         if (!stays_fenced(plan_.hosts, standing(), answer->state)) {
-            log::notice("back after an earlier start of this host was fenced");
+            log::notice("rejoining after this host was fenced");
             answer = adapters_.witness.commit(return_to_life(answer->state, plan_.own, presence()),
                                               deadline);
         }
     }
     if (!answer) {
         if (witness_error_ != answer.error().message) {
-            log::warning("the witness: {}", answer.error().message);
+            log::warning("witness request failed: {}", answer.error().message);
         }
         witness_error_ = answer.error().message;
         return;
     }
     if (!witness_error_.empty()) {
-        log::notice("the witness answers");
+        log::notice("the witness is available");
         witness_error_.clear();
     }
     asked_ = sent;
@@ -188,8 +188,8 @@ void Arbiter::note_life() {
 void Arbiter::decide() {
     const Judgement judgement = judge(plan_.hosts, standing(), seen_);
     if (decision_.ring != ring_ || decision_.vote != judgement.vote) {
-        log::notice("{} this part of the cluster ({}): {}", word(judgement.vote),
-                    fmt::join(members_, ", "), judgement.reason);
+        log::notice("{} this partition ({}): {}", word(judgement.vote), fmt::join(members_, ", "),
+                    judgement.reason);
     }
     decision_ = {ring_, judgement.vote, seen_.lead(plan_.hosts, plan_.hosts.site_of(plan_.own))};
     reason_ = judgement.reason;
@@ -197,7 +197,7 @@ void Arbiter::decide() {
         const Claim& claim = *judgement.claim;
         const bool taken = commit(take_lead(claim.site, claim.hosts, claim.before));
         log::notice("{} of {} {}", fmt::join(claim.hosts, ", "), claim.site,
-                    taken ? "go on" : "were not the first to ask");
+                    taken ? "won the arbitration" : "lost the arbitration");
     }
 }
 
@@ -205,7 +205,7 @@ bool Arbiter::commit(const Transaction& transaction) {
     const auto answer =
         adapters_.witness.commit(transaction, Deadline::after(adapters_.clock, one_turn));
     if (!answer) {
-        log::warning("the witness: {}", answer.error().message);
+        log::warning("witness request failed: {}", answer.error().message);
         return false;
     }
     take(*answer);

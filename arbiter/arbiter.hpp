@@ -93,7 +93,7 @@ private:
     TimePoint written_at_{};
     std::optional<TimePoint> asked_{}; ///< when the last question that was answered was sent
     std::optional<TimePoint> read_{};  ///< when SEEN was read
-    std::string witness_error_{"the witness has not been asked yet"};
+    std::string witness_error_{"the witness has not been contacted yet"};
     std::map<std::string, std::pair<TimePoint, std::string>> silent_since_; ///< and which start
     bool condemned_ = false;
     // What follows

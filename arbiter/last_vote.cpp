@@ -31,7 +31,7 @@ void withdraw_vote(quorum::Device& device) {
         return;
     }
     if (const auto taken = device.look().and_then([&] { return device.vote(false); }); !taken) {
-        log::warning("the last vote was not taken back: {}", taken.error().message);
+        log::warning("cannot withdraw the last vote: {}", taken.error().message);
     }
 }
 

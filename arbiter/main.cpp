@@ -40,7 +40,7 @@ std::string host_name() {
 
 /// No shutdown and no sync: the others count on the end of everything that runs here.
 [[noreturn]] void end_host() {
-    log::error("other hosts take over what runs here: this host ends itself");
+    log::error("self-fencing: other hosts are taking over the resources of this host");
     ::reboot(RB_AUTOBOOT);
     std::abort(); // not permitted: its watchdog is left
 }
@@ -49,7 +49,7 @@ Result<Plan> load_plan(const std::string& file) {
     const auto loaded = TRY(config::load_topology(file));
     if (!loaded.topology) {
         return fail(ErrorKind::invalid_config,
-                    fmt::format("{} has errors: \"twinsite check\" names them", file));
+                    fmt::format("{} has errors: run \"twinsite check\" for details", file));
     }
     return plan_of(*loaded.topology, host_name());
 }
@@ -71,7 +71,7 @@ public:
         if (plan) {
             arbiter.adopt(*plan);
         } else {
-            log::warning("what was known before still counts: {}", plan.error().message);
+            log::warning("keeping the previous topology: {}", plan.error().message);
         }
     }
 
@@ -128,8 +128,8 @@ Status serve(const Plan& plan, const std::string& file, quorum::Device& device,
             }
         } else if (settled_by.passed(clock)) {
             return fail(ErrorKind::timeout,
-                        "Corosync's membership keeps changing, so this host has no vote: look at "
-                        "its links (corosync-cfgtool -s)");
+                        "this host has no vote because the Corosync membership keeps changing: "
+                        "check its links (corosync-cfgtool -s)");
         }
         // Pacemaker waits for READY: without its device a host has no quorum in a cut.
         process::tell_systemd(attached ? "READY=1\nWATCHDOG=1" : "EXTEND_TIMEOUT_USEC=8000000");
@@ -144,7 +144,8 @@ int failure(const Error& error, int code = EXIT_FAILURE) {
 int run(const std::string& file) {
     SystemClock clock;
     if (ask({std::string(question::state)}, clock, Deadline::after(clock, 3 * second))) {
-        log::error("another arbiter runs on this host"); // and its vote is not ours to take back
+        log::error("another arbiter is already running on this host"); // and its vote is not ours
+                                                                       // to take back
         return EXIT_FAILURE;
     }
     const auto device = quorum::open_device();
@@ -171,7 +172,7 @@ int main(int argc, char** argv) {
     try {
         return run(argc > 1 ? argv[1] : "/etc/twinsite/topology.json");
     } catch (const std::exception& bug) {
-        log::error("a bug: {}", bug.what());
+        log::error("internal error: {}", bug.what());
     }
     return EXIT_FAILURE;
 }

@@ -23,7 +23,7 @@ Result<Plan> plan_of(const site::Topology& topology, const std::string& own) {
     }
     if (topology.node(own) == nullptr) {
         return fail(ErrorKind::invalid_config,
-                    fmt::format("{} is no host of the topology", printable(own)));
+                    fmt::format("host {} is not in the topology", printable(own)));
     }
     const site::Times times = site::times(topology);
     Plan plan{.own = own,

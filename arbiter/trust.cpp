@@ -55,8 +55,8 @@ void Trust::hear(const std::string& memory) {
         return;
     }
     if (!luns_.empty()) {
-        log::warning("the witness is new: no LUN is taken over before both of its copies have "
-                     "been seen to be the same");
+        log::warning(
+            "the witness is new: a LUN cannot fail over until its replicas have been seen in sync");
     }
     memory_ = memory;
     heard_since_ = clock_.now();
@@ -69,7 +69,7 @@ void Trust::note_whole(const std::string& lun) {
         return;
     }
     luns_.insert(lun);
-    log::notice("the witness knows all about {}", lun);
+    log::notice("the witness is up to date for {}", lun);
     const auto stored = read_trust_record(record_).and_then([&](const std::string& /*earlier*/) {
         return replace_file(record_, fmt::format("{}\n{}", fmt::join(luns_, " "), memory_), 0600);
     });

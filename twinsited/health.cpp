@@ -46,9 +46,9 @@ Symptom of_disks(const std::vector<DiskReading>& disks) {
     Symptom symptom;
     for (const DiskReading& disk : disks) {
         worsen(symptom, disk.failing ? Level::red : Level::green,
-               disk.name + " says that it is failing");
+               disk.name + " reports that it is failing");
         worsen(symptom, disk.worn ? Level::yellow : Level::green,
-               disk.name + " is worn, or has unreadable sectors");
+               disk.name + " is worn out or has unreadable sectors");
     }
     return symptom;
 }
@@ -56,10 +56,10 @@ Symptom of_disks(const std::vector<DiskReading>& disks) {
 Symptom of_memory(const Reading& now, const Reading& earlier) {
     Symptom symptom;
     worsen(symptom, now.uncorrected_errors > 0 ? Level::red : Level::green,
-           "the memory had an error that ECC could not correct");
+           "an uncorrectable ECC memory error occurred");
     worsen(symptom,
            level_of(growth(now.corrected_errors, earlier.corrected_errors), corrected_errors),
-           "ECC keeps correcting errors of the memory");
+           "correctable ECC memory errors keep occurring");
     worsen(symptom, now.machine_checks > earlier.machine_checks ? Level::yellow : Level::green,
            "the kernel has logged a machine check");
     return symptom;
@@ -71,7 +71,7 @@ Symptom of_links(const Reading& now, const Reading& earlier) {
         if (const auto before = earlier.link_errors.find(name);
             before != earlier.link_errors.end()) {
             worsen(symptom, level_of(growth(errors, before->second), link_errors),
-                   name + " gets damaged frames");
+                   name + " is receiving damaged frames");
         }
     }
     return symptom;
@@ -100,7 +100,7 @@ Symptoms of_alarms(const std::vector<Alarm>& alarms, const std::set<std::string>
                     alarm.sensor.substr(0, alarm.sensor.find('_', alarm.sensor.rfind('/'))));
             }
             worsen(symptom, is_fan && fans.size() == 1 ? Level::yellow : Level::red,
-                   "sensor " + alarm.sensor + " is raised");
+                   "sensor " + alarm.sensor + " reports an alarm");
         }
     }
     for (const std::string& sensor : silent) {
@@ -142,7 +142,7 @@ Symptoms diagnose(const Reading& now, const Reading& earlier, const std::set<std
     if (now.stalled_percent) {
         worsen(found["pressure"],
                level_of(static_cast<std::uint64_t>(*now.stalled_percent), stalled_percent),
-               "tasks stand still for lack of memory");
+               "tasks are stalled by memory pressure");
     }
     return found;
 }
@@ -199,7 +199,8 @@ Symptoms Health::shown() const {
         }
         shown[name] = part.shown;
         if (part.times_red > 1) {
-            shown[name].reason += " (twice now: after the repair, systemctl reload twinsited)";
+            shown[name].reason +=
+                " (second occurrence: after the repair, run systemctl reload twinsited)";
         }
     }
     return shown;

@@ -29,8 +29,9 @@ Result<std::optional<site::Topology>> draining_topology(const std::filesystem::p
     }
     auto loaded = TRY(config::load_topology(file));
     if (!loaded.topology) {
-        return fail(ErrorKind::invalid_config,
-                    fmt::format("{} has errors: \"twinsite check\" names them", file.string()));
+        return fail(
+            ErrorKind::invalid_config,
+            fmt::format("{} has errors: run \"twinsite check\" for details", file.string()));
     }
     return loaded.topology->policy.drain_unhealthy ? std::move(loaded.topology) : std::nullopt;
 }
@@ -68,7 +69,7 @@ State play_round(State state, const HealthOptions& options, std::uint64_t machin
             return replace_file(options.state, text);
         });
         state.saved = saved ? text : state.saved;
-        state.trouble = saved ? "" : "a restart would forget it: " + saved.error().message;
+        state.trouble = saved ? "" : "cannot save the health state: " + saved.error().message;
     }
     // What is not green is said in each round: Pacemaker forgets it when it restarts.
     const Symptom worst = worst_of(state.health.shown());
@@ -81,7 +82,8 @@ State play_round(State state, const HealthOptions& options, std::uint64_t machin
             publish_health(worst, options.topology, runner, Deadline::after(clock, tools_timeout));
         state.published = published ? std::optional(*published) : std::nullopt;
         if (!published && worst.level != Level::green) {
-            state.trouble = "Pacemaker does not know it: " + published.error().message;
+            state.trouble =
+                "cannot report the health state to Pacemaker: " + published.error().message;
         }
     }
     return state;
@@ -106,8 +108,9 @@ Result<Symptom> publish_health(Symptom symptom, const std::filesystem::path& top
             }
         }
         if (!may_be_red(site_of(*topology, node), red_sites)) {
-            symptom = {Level::yellow, fmt::format("{}; not drained, because a host of {} is",
-                                                  symptom.reason, *red_sites.begin())};
+            symptom = {Level::yellow,
+                       fmt::format("{}; not drained, because a host in {} is already drained",
+                                   symptom.reason, *red_sites.begin())};
         }
     }
     TRY(set_or_remove(site::health_reason_attribute, symptom.reason, runner, deadline));
@@ -147,11 +150,11 @@ void HealthWatch::turn(std::uint64_t machine_checks) {
         if (*ended) {
             adopt(std::move(**ended));
         } else {
-            log::error("the sensors were not read: {}", ended->error().message);
+            log::error("cannot read the sensors: {}", ended->error().message);
         }
     }
     if (std::exchange(anew_, false)) {
-        log::notice("this host's health is judged anew");
+        log::notice("resetting the health state of this host");
         state_.health = Health(options_.hold);
         due_ = {};
     }
@@ -173,7 +176,7 @@ void HealthWatch::adopt(State state) {
         }
     }
     if (!state.trouble.empty() && state.trouble != state_.trouble) {
-        log::warning("this host's health: {}", state.trouble);
+        log::warning("host health: {}", state.trouble);
     }
     state_ = std::move(state);
     if (!state_.published && worst_of(shown()).level == Level::red) {
@@ -193,10 +196,10 @@ std::string HealthWatch::text() const {
         }
     }
     if (!others.empty() && state_.published == Symptom()) {
-        others += "Nothing moves because of that: the topology's policy does not say "
-                  "\"drain_unhealthy\".\n";
+        others += "The host is not evacuated, because \"drain_unhealthy\" is not enabled in the "
+                  "topology's policy.\n";
     }
-    return fmt::format("{}{}Nothing is known against: {}\n\n", others,
+    return fmt::format("{}{}No faults detected: {}\n\n", others,
                        state_.trouble.empty() ? "" : state_.trouble + "\n",
                        green.empty() ? "(no sensor can be read)" : join(green, ", "));
 }

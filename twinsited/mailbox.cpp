@@ -38,7 +38,7 @@ bool Mailbox::read(const Reader& reader) {
                                  : fail(ErrorKind::protocol, "a message is too long");
         if (!message) {
             if (!std::exchange(complained_, true)) {
-                log::warning("{}; its sender gets no answer, and looks by itself",
+                log::warning("{}; no reply is sent, so the agent runs its own check",
                              message.error().message);
             }
         } else if (const auto answer = reader(*message)) {

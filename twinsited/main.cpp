@@ -82,9 +82,9 @@ public:
         TRY(loop_.watch(signals_.get(), [this] { take_signal(); }));
         TRY(watch_.begin());
         if (!loop_.watch(kernel_log_.descriptor(), [this] { kernel_log_.read(); })) {
-            log::notice("the kernel's log cannot be read: machine checks go unnoticed");
+            log::notice("cannot read the kernel log: machine checks will not be detected");
         }
-        log::notice("it watches over this host's resources");
+        log::notice("monitoring the resources of this host");
         return loop_.run([this] { return turn(); });
     }
 
@@ -105,8 +105,8 @@ private:
         serve_metrics();
         process::tell_systemd("READY=1\nWATCHDOG=1");
         if (process::program_was_replaced()) {
-            log::notice(
-                "its program was replaced or removed: it ends, so that the new one is started");
+            log::notice("the executable was replaced or removed: exiting so that systemd starts "
+                        "the new one");
             loop_.stop();
         }
     }
@@ -119,7 +119,7 @@ private:
         const Status listens = server_.listen(*endpoint_);
         if (!listens &&
             std::exchange(refusal_, listens.error().message) != listens.error().message) {
-            log::warning("no metrics are served: {}; it keeps trying", refusal_);
+            log::warning("cannot serve metrics: {}; retrying", refusal_);
         }
     }
 
@@ -165,11 +165,11 @@ Status serve(const Options& options) {
 Status show_status() {
     const auto answer = ask({.kind = Message::Kind::status}, 5 * second);
     if (!answer) {
-        return fail(answer.error().kind,
-                    fmt::format("{}: {}. Monitors go on without it.", answer.error().message,
-                                answer.error().kind == ErrorKind::permission
-                                    ? "ask as root"
-                                    : "see \"systemctl status twinsited\""));
+        return fail(answer.error().kind, fmt::format("{}: {}. Recurring monitors are not affected.",
+                                                     answer.error().message,
+                                                     answer.error().kind == ErrorKind::permission
+                                                         ? "run this command as root"
+                                                         : "see \"systemctl status twinsited\""));
     }
     fmt::print("{}", *answer);
     return {};

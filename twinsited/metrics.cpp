@@ -112,22 +112,24 @@ void Metrics::note_guest(const std::string& uuid, bool paused, TimePoint at) {
 std::string Metrics::text(TimePoint now) const {
     const std::scoped_lock lock(mutex_);
     std::string out;
-    Family(out, "notice_seconds", "summary", "From the event of a failure until Pacemaker had it")
+    Family(out, "notice_seconds", "summary",
+           "Time from a failure event until it was reported to Pacemaker")
         .add_summaries(failures_);
-    Family(out, "action_seconds", "summary", "What the agents' actions took")
+    Family(out, "action_seconds", "summary", "Duration of resource agent actions")
         .add_summaries(actions_);
-    Family(out, "resources_watched", "gauge", "Resources whose events are listened to")
+    Family(out, "resources_watched", "gauge", "Resources that are monitored for events")
         .add("", watched_);
-    const Family monitors(out, "vm_monitors_total", "counter", "Monitors of VMs, by who looked");
+    const Family monitors(out, "vm_monitors_total", "counter",
+                          "VM monitor operations, by the component that ran the check");
     for (const auto& [answered, count] : questions_) {
         monitors.add(label("by", answered ? "daemon" : "agent"), count);
     }
-    const Family events(out, "events_total", "counter", "Events that the daemon has heard");
+    const Family events(out, "events_total", "counter", "Events received by the daemon");
     for (const auto& [source, count] : events_) {
         events.add(label("source", source), count);
     }
     const Family pauses(out, "vm_paused_seconds_total", "counter",
-                        "How long libvirt had the guest paused on this host");
+                        "Time for which libvirt paused the guest on this host");
     for (const auto& [uuid, guest] : guests_) {
         pauses.add(label("resource", guest.resource),
                    seconds(guest.ended + (now - guest.since.value_or(now))));
@@ -147,7 +149,7 @@ std::string host_metrics(const std::filesystem::path& proc) {
     if (const auto ticks = parse_integer(columns.size() > steal_column ? columns[steal_column] : "",
                                          0, INT64_MAX)) {
         Family(out, "host_steal_seconds_total", "counter",
-               "CPU time that a hypervisor below this host has kept")
+               "CPU time stolen from this host by an underlying hypervisor")
             .add("", static_cast<double>(*ticks) / static_cast<double>(::sysconf(_SC_CLK_TCK)));
     }
     const std::string pressure = read_file(proc / "pressure/memory").value_or("");

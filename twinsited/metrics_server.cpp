@@ -35,7 +35,7 @@ MHD_Result answer(void* page, MHD_Connection* connection, const char* path, cons
                   const char* /*version*/, const char* /*upload*/, std::size_t* /*upload_size*/,
                   void** /*state*/) {
     if (std::string_view(method) != "GET" && std::string_view(method) != "HEAD") {
-        return respond(connection, MHD_HTTP_METHOD_NOT_ALLOWED, "Only GET is answered.\n");
+        return respond(connection, MHD_HTTP_METHOD_NOT_ALLOWED, "Only GET is supported.\n");
     }
     if (std::string_view(path) != "/metrics") {
         return respond(connection, MHD_HTTP_NOT_FOUND, "The metrics are at /metrics.\n");
@@ -91,7 +91,7 @@ Result<Endpoint> parse_endpoint(std::string_view text) {
     if (!address || !port || brackets != (address->family() == network::Family::ipv6)) {
         return fail(
             ErrorKind::invalid_config,
-            fmt::format("\"{}\" is no address with a port, like 127.0.0.1:9943 or [::]:9943",
+            fmt::format("\"{}\" is not an address and port, such as 127.0.0.1:9943 or [::]:9943",
                         printable(text)));
     }
     return Endpoint{*address, static_cast<std::uint16_t>(*port)};
@@ -126,9 +126,9 @@ Status MetricsServer::listen(const Endpoint& endpoint) {
         return {};
     }
     return tls ? fail(ErrorKind::invalid_config,
-                      fmt::format("{} and {} are no certificate and its key",
+                      fmt::format("{} and {} are not a valid certificate and key",
                                   endpoint.certificate_file, endpoint.key_file))
-               : fail(ErrorKind::internal, "libmicrohttpd does not start");
+               : fail(ErrorKind::internal, "cannot start libmicrohttpd");
 }
 
 } // namespace twinsite::daemon

@@ -27,7 +27,8 @@ Result<std::optional<Endpoint>> endpoint_in(const Values& values) {
     endpoint.certificate_file = values.at("--tls-certificate");
     endpoint.key_file = values.at("--tls-key");
     if (endpoint.certificate_file.empty() != endpoint.key_file.empty()) {
-        return fail(ErrorKind::invalid_config, "--tls-certificate and --tls-key go together");
+        return fail(ErrorKind::invalid_config,
+                    "--tls-certificate and --tls-key must be used together");
     }
     return endpoint;
 }
@@ -48,18 +49,18 @@ Values defaults() {
 std::string_view usage() {
     return R"(usage: twinsited [OPTION...] [status | read-disks]
 
-Tells Pacemaker at once when a resource of twinsite's fails on this host, answers the monitors of
-VMs, watches the host's health and serves metrics. See twinsited(8).
+Reports failures of twinsite resources on this host to Pacemaker immediately, speeds up VM
+monitors, monitors host health and serves metrics. See twinsited(8).
 
-  status                      what the running daemon knows
-  read-disks                  ask the disks for their SMART data, and leave it for the daemon
-  --metrics=ADDRESS:PORT      where /metrics is served, or "none" (127.0.0.1:9943)
-  --tls-certificate=FILE      serve it over TLS
-  --tls-key=FILE              that only root may read
-  --topology=FILE             (/etc/twinsite/topology.json)
-  --sensors=FOLDER            where sys, proc and run are (/)
-  --health-interval=SECONDS   between two readings of the sensors (10)
-  --health-hold=SECONDS       for how long a sensor must be calm to be believed (3600)
+  status                      Show the state of the running daemon
+  read-disks                  Collect SMART data from the disks for the daemon
+  --metrics=ADDRESS:PORT      Address for /metrics, or "none" (default: 127.0.0.1:9943)
+  --tls-certificate=FILE      Serve metrics over TLS with this certificate
+  --tls-key=FILE              Private key of the certificate, readable by root only
+  --topology=FILE             Topology file (default: /etc/twinsite/topology.json)
+  --sensors=DIRECTORY         Directory that contains sys, proc and run (default: /)
+  --health-interval=SECONDS   Interval between sensor readings (default: 10)
+  --health-hold=SECONDS       Time without a fault before an alarm clears (default: 3600)
 )";
 }
 
@@ -76,8 +77,9 @@ Result<Options> parse_options(std::span<const std::string_view> words) {
         if (verbs.contains(*word)) {
             options.verb = verbs.at(*word);
         } else if (value == values.end()) {
-            return fail(ErrorKind::invalid_config,
-                        fmt::format("\"{}\" is not known: twinsited --help", printable(*word)));
+            return fail(
+                ErrorKind::invalid_config,
+                fmt::format("unknown argument \"{}\": see twinsited --help", printable(*word)));
         } else if (equals == std::string_view::npos && word + 1 == words.end()) {
             return fail(ErrorKind::invalid_config, value->first + " needs a value");
         } else {

@@ -86,14 +86,14 @@ Result<std::string> Watch::prove(const Message& monitor) const {
         return fail(ErrorKind::conflict, std::move(why));
     };
     if (!monitor.guest || !monitor.guest->proof) {
-        return void_because("its monitor looks by itself");
+        return void_because("the agent runs its own check");
     }
     const Guest& guest = *monitor.guest;
     const Proof& proof = *guest.proof;
     const TimePoint now = adapters_.clock.now();
     if (const auto libvirt = libvirts_.find(guest.uri);
         libvirt == libvirts_.end() || !libvirt->second.answers(now)) {
-        return void_because("libvirt does not answer");
+        return void_because("libvirt is not responding");
     }
     for (const auto& [file, stamp] : proof.stamps) {
         if (stamp_of(file) != stamp) {
@@ -102,31 +102,31 @@ Result<std::string> Watch::prove(const Message& monitor) const {
     }
     const auto process = TRY(hypervisor::process_with_id(guest.process));
     if (std::string_view("RSD").find(process.state) == std::string_view::npos) {
-        return void_because("its process does not run");
+        return void_because("its process is not running");
     }
     const auto silence = TRY(hypervisor::iscsi_silence(proof.iscsi_ports, guest.process));
     if (!silence || *silence >= proof.longest_silence) {
-        return void_because("its disks are silent");
+        return void_because("its disks are not responding");
     }
-    return fmt::format("process {} runs{}; nothing has changed in {} ms", guest.process,
-                       proof.iscsi_ports.empty() ? "" : " and hears its disks",
+    return fmt::format("process {} is running{}; nothing has changed in {} ms", guest.process,
+                       proof.iscsi_ports.empty() ? "" : " and its disks respond",
                        milliseconds(now - monitor.sent));
 }
 
 std::string Watch::status() const {
     const TimePoint now = adapters_.clock.now();
-    std::vector<Row> rows{{{"resource"}, {"looked"}, {"events of"}, {"known now"}}};
+    std::vector<Row> rows{{{"resource"}, {"last check"}, {"event sources"}, {"current state"}}};
     for (const auto& [resource, entry] : list_.entries()) {
         const auto proof = prove(entry.monitor);
         const std::string known = proof ? *proof : proof.error().message;
         rows.push_back({{resource},
                         {fmt::format("{} s ago", milliseconds(now - entry.monitor.sent) / 1000)},
                         {join(topics_of(entry.monitor), ", ")},
-                        {entry.due || entry.call ? "it is being checked" : known}});
+                        {entry.due || entry.call ? "check in progress" : known}});
     }
-    const std::string resources =
-        list_.entries().empty() ? "No resource is watched: none has been monitored here lately.\n"
-                                : join(table_lines(rows, false), "\n") + "\n";
+    const std::string resources = list_.entries().empty()
+                                      ? "No resources have been monitored on this host recently.\n"
+                                      : join(table_lines(rows, false), "\n") + "\n";
     return (adapters_.health() + resources).substr(0, longest_message);
 }
 
@@ -162,7 +162,7 @@ void Watch::subscribe_to_libvirt(const std::string& uri) {
         }
     });
     if (!watched) {
-        log::warning("the events of {} are not heard: {}", uri, watched.error().message);
+        log::warning("cannot receive events from {}: {}", uri, watched.error().message);
     }
 }
 
@@ -281,10 +281,10 @@ void Watch::tell(const Failure& failure) {
     list_.failure_told(resource, now);
     if (told) {
         adapters_.metrics.count_failure(failure.monitor.agent, now - failure.noticed);
-        log::warning("{} has failed: {}; Pacemaker was told after {} ms", resource,
+        log::warning("{} has failed: {}; Pacemaker was notified after {} ms", resource,
                      reason_of(failure), milliseconds(now - failure.noticed));
     } else {
-        log::notice("{}: {}; that is left to its monitor: {}", resource, reason_of(failure),
+        log::notice("{}: {}; deferring to the recurring monitor: {}", resource, reason_of(failure),
                     told.error().message);
     }
 }
@@ -311,17 +311,17 @@ Status report(const Failure& failure, cluster::Executor& executor, process::Comm
     const std::string& resource = failure.monitor.resource;
     const auto node = failure.monitor.parameters.find("CRM_meta_on_node");
     if (node == failure.monitor.parameters.end()) {
-        return fail(ErrorKind::conflict, "its monitor did not say which node this is");
+        return fail(ErrorKind::conflict, "its monitor did not report the node name");
     }
     if (!may_use_executor(failure.monitor)) { // and "crm_resource --fail" is ignored there
-        return fail(ErrorKind::conflict, "a remote node cannot tell Pacemaker");
+        return fail(ErrorKind::conflict, "a remote node cannot notify Pacemaker");
     }
     if (!TRY(executor.is_managed(resource, node->second))) {
         return fail(ErrorKind::conflict, "it is unmanaged or in maintenance");
     }
     // Last, so that the controller has no time to begin a stop in between.
     if (!TRY(executor.is_monitored(resource))) {
-        return fail(ErrorKind::conflict, "Pacemaker does not monitor it now");
+        return fail(ErrorKind::conflict, "Pacemaker is not currently monitoring it");
     }
     // The controller reads its own version from among the monitor's parameters.
     cluster::Action action{resource, failure_action, failure.monitor.parameters, action_timeout,

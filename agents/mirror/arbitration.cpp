@@ -54,7 +54,7 @@ void Arbitration::end_solo(LocalReplica& mirror, const Deadline& deadline) const
         arbiter::ask({std::string(question::end_solo), lun_, std::to_string(solo->revision)},
                      clock_, deadline, folders_.arbiter);
     if (ended && ended->proof == arbiter::Proof::given) {
-        log::notice("{} is whole: the witness no longer keeps the other site from it", lun_);
+        log::notice("{} is in sync: the witness no longer blocks the other site", lun_);
     }
 }
 

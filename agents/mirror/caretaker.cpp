@@ -68,20 +68,20 @@ std::string doubt(const Result<Memory>& memory, const std::string& resource) {
         return memory.error().message;
     }
     if (!memory || memory->incomplete) {
-        return fmt::format("what {} went through is not known ({}): connect it with its peer, or "
-                           "when that is gone for good twinsite go-live",
+        return fmt::format("the history of {} is unknown ({}): reconnect the peer or, if it is "
+                           "permanently lost, run twinsite go-live",
                            resource, memory ? "the record was damaged" : memory.error().message);
     }
     if (memory->loss_accepted) {
         return {};
     }
     if (memory->split_brain && !memory->split_brain->reconnected) {
-        return fmt::format("the other side wrote too; decide with twinsite resolve {}, or when the "
-                           "other side is gone for good with twinsite go-live",
+        return fmt::format("both replicas were modified; run twinsite resolve {} or, if the peer "
+                           "is lost, twinsite go-live",
                            resource);
     }
-    return memory->peer_is_ahead ? "the peer has written what this copy lacks: bring it back, or "
-                                   "when it is gone for good twinsite go-live"
+    return memory->peer_is_ahead ? "the peer has newer data: restore the peer or, if it is "
+                                   "permanently lost, run twinsite go-live"
                                  : "";
 }
 
@@ -275,22 +275,20 @@ std::string LocalCaretaker::split_brain_warning(const Memory& memory, const Obse
     }
     const auto look = split_watch_.look(seen, now_(), deadline);
     if (look.peer_is_ahead && !memory.peer_is_ahead) {
-        log::warning("{}: the peer has written what this copy lacks", resource_);
+        log::warning("{}: the peer has newer data", resource_);
         remember([](Memory& changed) { changed.peer_is_ahead = true; }, deadline);
     }
     if (const auto& found = look.split_brain) {
-        log::error("{}: SPLIT BRAIN: both sides have generations that the other does not know; "
-                   "decide with twinsite resolve {}",
+        log::error("{}: SPLIT BRAIN: the data generations of the replicas have diverged; run "
+                   "twinsite resolve {}",
                    resource_, resource_);
         remember([&](Memory& changed) { changed.split_brain = found; }, deadline);
         return show_split_brain(*found, memory, seen, deadline);
     }
-    return memory.incomplete
-               ? fmt::format(
-                     "the record of {} was damaged: whether it told of a split brain is not "
-                     "known until both sides are connected",
-                     resource_)
-               : std::string();
+    return memory.incomplete ? fmt::format("the record of {} was damaged: a split brain cannot be "
+                                           "ruled out until both replicas are connected",
+                                           resource_)
+                             : std::string();
 }
 
 std::string LocalCaretaker::show_split_brain(SplitBrain split, const Memory& memory,
@@ -314,7 +312,7 @@ std::string LocalCaretaker::show_split_brain(SplitBrain split, const Memory& mem
     if (!told) {
         log::warning("{}", told.error().message);
     }
-    return fmt::format("SPLIT BRAIN since {}: {}decide with twinsite resolve {}",
+    return fmt::format("SPLIT BRAIN since {}: {}run twinsite resolve {}",
                        local_time(split.detected), primary_times(memory.roles, seen.role),
                        resource_);
 }
@@ -336,7 +334,7 @@ std::string LocalCaretaker::held_back(const Observation& seen, const Deadline& d
     if (has_promoted_peer(seen) && arbitration_.in_charge()) {
         const auto apart = arbitration_.is_apart(deadline.within(clock_, timeout));
         if (apart.proof == arbiter::Proof::given) {
-            return fmt::format("not promoted: {}, and has it promoted", apart.reason);
+            return fmt::format("not promoted: {} and holds the promoted role", apart.reason);
         }
     }
     // A peer that has lost its disk is connected, and yet cannot send what this copy lacks.
@@ -360,7 +358,7 @@ std::string LocalCaretaker::held_back(const Observation& seen, const Deadline& d
         return {};
     }
     if (loss_is_accepted(deadline)) {
-        log::notice("{}: the operator accepts that what the other side wrote is lost", resource_);
+        log::notice("{}: the operator accepts the loss of the peer's writes", resource_);
         remember([](Memory& changed) { changed.loss_accepted = true; }, deadline);
         return {};
     }
@@ -395,8 +393,8 @@ std::string LocalCaretaker::missing_since_contact(const Observation& seen) const
                               record->members.share(0, record->contact->seen, clock_.now()));
     }
     // Out of sight of every peer the kernel asks the fence handler, which knows that nobody noted.
-    return any_connected(seen) ? "this copy may lack what the peer wrote before it lost its disk: "
-                                 "bring that back, or when it is gone for good twinsite go-live"
+    return any_connected(seen) ? "the peer may have written more before it lost its disk: restore "
+                                 "the disk or run twinsite go-live"
                                : "";
 }
 

@@ -22,11 +22,11 @@ void LocalCaretaker::clean_up(const Memory& memory, const Deadline& deadline) {
         const auto lifted =
             lift_ban_when_whole(resource_, memory.banned_node, mirror_, runner_, clock_, soon);
         if (!lifted) {
-            log::warning("{} is whole, but {} is still kept from promotion: {}", resource_,
+            log::warning("{} is in sync, but {} is still banned from promotion: {}", resource_,
                          memory.banned_node, lifted.error().message);
             return;
         }
-        log::notice("{} is whole: {} may be promoted again", resource_, memory.banned_node);
+        log::notice("{} is in sync: {} may be promoted again", resource_, memory.banned_node);
     }
     if (memory.split_brain) {
         if (const auto gone =
@@ -35,7 +35,7 @@ void LocalCaretaker::clean_up(const Memory& memory, const Deadline& deadline) {
             log::warning("{}", gone.error().message);
             return; // with the record the next monitor tries again
         }
-        log::notice("{} is whole: the split brain of {:%Y-%m-%d %H:%M:%S} is over", resource_,
+        log::notice("{} is in sync: the split brain of {:%Y-%m-%d %H:%M:%S} is resolved", resource_,
                     fmt::localtime(memory.split_brain->detected));
     }
     if (memory.loss_accepted) {
@@ -46,7 +46,7 @@ void LocalCaretaker::clean_up(const Memory& memory, const Deadline& deadline) {
             log::warning("{}", gone.error().message);
             return;
         }
-        log::notice("{} is whole: a loss of writes is no longer accepted", resource_);
+        log::notice("{} is in sync: data loss is no longer accepted", resource_);
     }
     remember(
         [](Memory& changed) {
@@ -70,7 +70,7 @@ void LocalCaretaker::lift_bans(const Memory& memory, const Observation& seen,
         const auto lifted =
             lift_ban_when_whole(ban_key(resource_, node), node, mirror_, runner_, clock_, soon);
         if (!lifted) {
-            log::warning("{}: {} may still be kept from promotion: {}", resource_, node,
+            log::warning("{}: {} may still be banned from promotion: {}", resource_, node,
                          lifted.error().message);
             continue;
         }

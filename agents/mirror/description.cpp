@@ -20,10 +20,9 @@ const ocf::Description& description() {
     static const ocf::Description all{
         .name = "mirror",
         .shortdesc = "Manages a DRBD resource as a promotable clone",
-        .longdesc =
-            "Brings a DRBD resource up on both of its nodes, promotes it on one, and tells "
-            "Pacemaker how fit each replica is for promotion. A replica whose data is, or may be, "
-            "stale gets the score -INFINITY, so that no location rule can promote it.",
+        .longdesc = "Starts a DRBD resource on its nodes, promotes it on one of them, and sets a "
+                    "promotion score for each replica. A replica whose data is or may be stale "
+                    "gets the score -INFINITY, so that no location constraint can promote it.",
         .parameters =
             {
                 {.name = "drbd_resource",
@@ -34,72 +33,73 @@ const ocf::Description& description() {
                  .identity = true},
                 {.name = "adjust_master_score",
                  .shortdesc = "Promotion scores",
-                 .longdesc =
-                     "Four numbers that do not decrease: the score of a replica whose data is "
-                     "consistent while the peer may have newer data (0: never promote it); of a "
-                     "promoted one that reaches up-to-date data only on its peer; of one that is "
-                     "up to date while the peer's data is unknown; of one that is up to date and "
-                     "promoted, or knows its peer. Every other replica gets -INFINITY. Keep the "
-                     "score of location rules for the promoted role below the gaps.",
+                 .longdesc = "Four promotion scores in non-decreasing order, for a replica that is "
+                             "(1) consistent, while the peer may have newer data (0 prevents "
+                             "promotion); (2) promoted, with up-to-date data only on the peer; (3) "
+                             "up to date, while the state of the peer is unknown; (4) up to date, "
+                             "and either promoted or aware of the state of the peer. All other "
+                             "replicas get -INFINITY. Keep the scores of location constraints for "
+                             "the promoted role below the differences between these values.",
                  .default_value = default_scores(),
                  .reloadable = true},
                 {.name = "wfc_timeout",
                  .type = ocf::Type::integer,
-                 .shortdesc = "Seconds a start waits for the peer",
-                 .longdesc =
-                     "How long a start waits for the connection to the peer, so that a replica "
-                     "that missed writes is known to be stale before anything is promoted. A "
-                     "start without a peer succeeds after this time. 0: do not wait.",
+                 .shortdesc = "Time to wait for the peer at start (seconds)",
+                 .longdesc = "How long the start action waits for a connection to the peer, so "
+                             "that a stale replica is detected before any promotion. After this "
+                             "time, the start succeeds without the peer. 0 disables the wait.",
                  .default_value = "5",
                  .reloadable = true,
                  .high = 3600},
                 {.name = "verify_days",
                  .type = ocf::Type::integer,
-                 .shortdesc = "Days between two comparisons of both copies",
+                 .shortdesc = "Online verification interval (days)",
                  .longdesc =
-                     "The promoted side begins a verify run (DRBD's verify-alg must be set) "
-                     "when the last one is so long ago. Monitor shows what differs. 0: never.",
+                     "The promoted node starts an online verification when the previous one is "
+                     "this many days old. This requires verify-alg in the DRBD configuration. The "
+                     "monitor reports any differences. 0 disables verification.",
                  .default_value = "0",
                  .reloadable = true,
                  .high = 365},
                 {.name = "verify_window",
-                 .shortdesc = "Time of day for comparisons",
-                 .longdesc =
-                     "Local time, like 22:00-05:00; a run begins only then. Empty: any time.",
+                 .shortdesc = "Time window for online verification",
+                 .longdesc = "A verification starts only within this range of local time, such as "
+                             "22:00-05:00. By default, it can start at any time.",
                  .reloadable = true},
                 {.name = "pool_warn",
                  .type = ocf::Type::integer,
-                 .shortdesc = "Fill of the thin pool that is shown, percent",
-                 .longdesc = "When the backing device is thin-provisioned (dm-thin) and data or "
-                             "metadata of its pool are so full, monitor calls the mirror degraded.",
+                 .shortdesc = "Thin pool warning threshold (percent)",
+                 .longdesc = "If the backing device is thin-provisioned (dm-thin), the monitor "
+                             "reports the mirror as degraded when the data or metadata usage of "
+                             "its pool reaches this value.",
                  .default_value = "80",
                  .reloadable = true,
                  .low = 1,
                  .high = 100},
                 {.name = "pool_alarm",
                  .type = ocf::Type::integer,
-                 .shortdesc = "Fill of the thin pool that is an alarm, percent",
-                 .longdesc = "From here on every monitor logs an error: a pool that is full fails "
-                             "every write of every device in it.",
+                 .shortdesc = "Thin pool alarm threshold (percent)",
+                 .longdesc = "At or above this usage, every monitor logs an error. When the pool "
+                             "is full, writes fail on all of its devices.",
                  .default_value = "95",
                  .reloadable = true,
                  .low = 1,
                  .high = 100},
                 {.name = "max_behind",
                  .type = ocf::Type::integer,
-                 .shortdesc = "MiB an asynchronous peer may be behind",
-                 .longdesc = "With protocol A the node attribute mirror-behind-RESOURCE tells how "
-                             "many KiB the peer does not have yet. Beyond this limit monitor calls "
-                             "the mirror degraded. 0: no limit.",
+                 .shortdesc = "Maximum asynchronous replication lag (MiB)",
+                 .longdesc = "With protocol A, the node attribute mirror-behind-RESOURCE shows how "
+                             "many KiB have not yet reached the peer. Above this limit, the "
+                             "monitor reports the mirror as degraded. 0 means no limit.",
                  .default_value = "0",
                  .reloadable = true},
                 {.name = "link_health",
                  .type = ocf::Type::boolean,
-                 .shortdesc = "Tell Pacemaker's node health of the link",
-                 .longdesc =
-                     "Set the node attribute #health-mirror-RESOURCE to yellow while the "
-                     "mirror's link is lost or flapping (three losses in ten minutes), else "
-                     "to green. What follows is node-health-strategy's matter.",
+                 .shortdesc = "Report the replication link as node health",
+                 .longdesc = "Sets the node attribute #health-mirror-RESOURCE to yellow while the "
+                             "replication link is down or flapping (three failures in ten "
+                             "minutes), and to green otherwise. The cluster option "
+                             "node-health-strategy determines the effect.",
                  .default_value = "false"},
             },
         .actions = {{.name = "start", .timeout = 60},

@@ -55,12 +55,12 @@ Result<FenceWord> read_fence_word(const Folders& folders, std::string_view resou
     const auto all = lines(text);
     const auto numbers = all.empty() ? std::vector<std::string>{} : split(all[0]);
     if (all.size() < 2 || numbers.size() != 2) {
-        return fail(ErrorKind::protocol, "the fence handler's word is damaged");
+        return fail(ErrorKind::protocol, "the stored result of the fence handler is damaged");
     }
     const auto asked = parse_integer(numbers[0], 0, INT64_MAX);
     const auto answer = parse_integer(numbers[1], 0, 255);
     if (!asked || !answer) {
-        return fail(ErrorKind::protocol, "the fence handler's word is damaged");
+        return fail(ErrorKind::protocol, "the stored result of the fence handler is damaged");
     }
     return FenceWord{*asked, static_cast<int>(*answer), printable(all[1], 200)};
 }
@@ -92,7 +92,7 @@ std::string review_fencing(const Observation& seen, std::string_view resource,
     }
     const auto asked = ask_handler(seen, resource, runner, deadline);
     if (!asked) {
-        log::warning("{}: the fence handler: {}", resource, asked.error().message);
+        log::warning("{}: the fence handler failed: {}", resource, asked.error().message);
         return standing_io(seen, word->reason);
     }
     word = read_fence_word(folders, resource);
@@ -112,7 +112,7 @@ Status fence_outdated_peers(const Observation& seen, std::string_view resource,
             const auto word = read_fence_word(folders, resource);
             return fail(ErrorKind::conflict,
                         fmt::format("{}: {}", peer.name,
-                                    word ? word->reason : "the fence handler gave no answer"));
+                                    word ? word->reason : "the fence handler returned no result"));
         }
     }
     return {};

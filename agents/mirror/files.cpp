@@ -82,8 +82,9 @@ std::string keep_handler_file(const Observation& seen, std::string_view resource
             return {};
         }
         if (!dump->ok()) {
-            unreadable = fmt::format("DRBD's files have an error, and a start here would fail: {}",
-                                     what_went_wrong(*dump));
+            unreadable = fmt::format(
+                "the DRBD configuration is invalid, so a start on this node would fail: {}",
+                what_went_wrong(*dump));
         } else if (const auto written = replace_file(own, dump->out, 0600); !written) {
             log::warning("{}", written.error().message);
             return {};

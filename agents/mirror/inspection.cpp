@@ -158,9 +158,9 @@ std::string LocalCaretaker::judge(const std::string& disk, const block::PoolFill
 void LocalCaretaker::tell_users(const Observation& seen, const std::string& pool) {
     for (const Volume& volume : seen.volumes) {
         const std::string warning =
-            is_lost(volume)
-                ? fmt::format("the mirror's own disk is lost ({})", to_string(volume.disk))
-                : pool;
+            is_lost(volume) ? fmt::format("the local disk of the mirror has failed ({})",
+                                          to_string(volume.disk))
+                            : pool;
         const auto number = fmt::format("{}:{}", drbd_major, volume.minor);
         if (const auto noted = block::note_warning(folders_.devices, number, warning); !noted) {
             log::info("{}: {}", resource_, noted.error().message);
@@ -175,7 +175,7 @@ std::string LocalCaretaker::link_warning(const Observation& seen) const {
     }
     const auto link = read_link(folders_, resource_);
     return link.state == "flapping"
-               ? fmt::format("the mirror's link is flapping: lost {} times in ten minutes",
+               ? fmt::format("the replication link is flapping: lost {} times in ten minutes",
                              printable(link.losses))
                : std::string();
 }
@@ -212,7 +212,7 @@ std::string LocalCaretaker::verify_warning(Memory memory, const Observation& see
             log::warning("{}", begun.error().message);
             break;
         }
-        log::notice("{}: comparing both copies", resource_);
+        log::notice("{}: starting online verification", resource_);
         change([&](Memory& m) {
             m.verify_begun = time;
             m.verify_link = moment.link;
@@ -225,7 +225,7 @@ std::string LocalCaretaker::verify_warning(Memory memory, const Observation& see
             m.differing_kib = out_of_sync_kib(seen);
             m.marks_lost = false;
         });
-        log::notice("{}: both copies were compared, {} KiB differ", resource_,
+        log::notice("{}: online verification finished, {} KiB differ", resource_,
                     memory.differing_kib);
         break;
     case VerifyStep::reported:
@@ -233,9 +233,9 @@ std::string LocalCaretaker::verify_warning(Memory memory, const Observation& see
         break;
     case VerifyStep::abandoned:
         change([](Memory& m) { m.verify_begun = 0; });
-        log::warning("{}: the comparison of both copies was cut off, or nobody watched whether it "
-                     "was: it is made again",
-                     resource_);
+        log::warning(
+            "{}: online verification was interrupted or not monitored, and will be repeated",
+            resource_);
         break;
     case VerifyStep::none:
         break;
@@ -247,8 +247,7 @@ std::string LocalCaretaker::verify_warning(Memory memory, const Observation& see
     }
     return memory.differing_kib == 0
                ? std::string()
-               : fmt::format("verify found {} KiB that differ from the peer's",
-                             memory.differing_kib);
+               : fmt::format("verify found {} KiB that differ from the peer", memory.differing_kib);
 }
 
 } // namespace twinsite::mirror

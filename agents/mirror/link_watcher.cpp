@@ -47,7 +47,8 @@ public:
     void run(std::optional<pid_t> predecessor) {
         auto stream = process::LineStream::open({{"drbdsetup", "events2", duty_.resource}, {}, {}});
         if (!stream) {
-            log::warning("{}: the link is not watched: {}", duty_.resource, stream.error().message);
+            log::warning("{}: cannot monitor the replication link: {}", duty_.resource,
+                         stream.error().message);
             return;
         }
         if (predecessor && !succeed(*predecessor, *stream)) {
@@ -138,7 +139,7 @@ private:
         if (state != logged_) {
             logged_ = state;
             log::at(state == LinkHistory::State::up ? log::Level::notice : log::Level::warning,
-                    "{}: the mirror's link is {}; lost {} times in ten minutes", duty_.resource,
+                    "{}: the replication link is {}; lost {} times in ten minutes", duty_.resource,
                     to_string(state), losses);
         }
         bool known = update(link_attribute(duty_.resource), std::string(to_string(state)));
@@ -182,7 +183,7 @@ private:
         if (!seen || !memory || unsent_since_verify(*seen, *memory) == 0) {
             return;
         }
-        log::warning("{}: the peer does not send all that it writes", duty_.resource);
+        log::warning("{}: the peer is not replicating all of its writes", duty_.resource);
         if (const auto noted = file.update([](Memory& changed) { changed.peer_is_ahead = true; },
                                            clock_, deadline);
             !noted) {
@@ -297,8 +298,7 @@ void PeerWatch::look_at_members(TimePoint now) {
         auto opened = quorum::Members::open();
         if (!opened) {
             if (!told_) {
-                log::warning("who is a member of the cluster is not noted: {}",
-                             opened.error().message);
+                log::warning("cannot record the cluster membership: {}", opened.error().message);
             }
             told_ = true;
             return;

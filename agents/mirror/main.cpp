@@ -25,8 +25,7 @@ std::vector<std::string> find_holders(int minor) {
 void remove_unused_mappings(int minor, process::CommandRunner& runner, const Deadline& deadline) {
     const std::string number = fmt::format("{}:{}", drbd_major, minor);
     for (const std::string& name : block::remove_unused_mappings(number, runner, deadline)) {
-        log::notice("{} was mapped on drbd{} and not in use: removed, so that the mirror can be "
-                    "demoted",
+        log::notice("removed the unused mapping {} from drbd{} so that the mirror can be demoted",
                     name, minor);
     }
 }

@@ -108,8 +108,7 @@ void MirrorAgent::publish(const Assessment& assessment) {
     const auto deadline = deadline_.within(adapters_.clock, timeout);
     const std::string text = score_text(assessment.score);
     if (const auto done = adapters_.score.publish(text, deadline); !done) {
-        log::warning("the promotion score {} did not reach the cluster: {}", text,
-                     done.error().message);
+        log::warning("cannot set the promotion score {}: {}", text, done.error().message);
     }
 }
 
@@ -178,7 +177,7 @@ Outcome MirrorAgent::monitor(bool recurring, bool recorded) {
 
 void MirrorAgent::watch_link() {
     if (const auto watched = adapters_.watcher.keep_watching(); !watched) {
-        log::warning("{}: the link is not watched: {}", settings_.resource,
+        log::warning("{}: cannot monitor the replication link: {}", settings_.resource,
                      watched.error().message);
     }
 }
@@ -190,7 +189,7 @@ void MirrorAgent::wait_until_settled() {
         return seen && settled(*seen);
     });
     if (!agreed && settings_.wait_for_peer > Milliseconds::zero()) {
-        log::notice("{}: the peer did not connect within {} s; started without it",
+        log::notice("{}: the peer did not connect within {} s; started in disconnected mode",
                     settings_.resource, settings_.wait_for_peer.count() / 1000);
     }
 }
@@ -217,7 +216,7 @@ Outcome MirrorAgent::start() {
         return Outcome::of(before.error());
     }
     if (before->configured && before->role == Role::primary) {
-        return Outcome::of(ExitCode::error, fmt::format("{} is promoted already: demote it first",
+        return Outcome::of(ExitCode::error, fmt::format("{} is already promoted: demote it first",
                                                         settings_.resource));
     }
     if (const auto up = bring_up_when_disk_is_there(); !up) {
@@ -294,7 +293,8 @@ Error MirrorAgent::explain_refusal(const Error& error, const Observation& seen,
 Status MirrorAgent::insist(const Change& change, const Deadline& deadline) {
     std::optional<Error> refused;
     Observation held;
-    Error last{ErrorKind::timeout, fmt::format("no time was left for it to be {}", change.name)};
+    Error last{ErrorKind::timeout,
+               fmt::format("timed out before the mirror could be {}", change.name)};
     const bool reached = poll_until(adapters_.clock, deadline, look_again, [&] {
         const auto attempt = (adapters_.mirror.*change.attempt)(deadline);
         const auto seen = adapters_.mirror.observe(deadline_);
@@ -311,7 +311,7 @@ Status MirrorAgent::insist(const Change& change, const Deadline& deadline) {
                        : attempt.error();
         if (last.kind == ErrorKind::conflict) {
             if (!refused) {
-                log::notice("{}; trying on", explain_refusal(last, *seen, change).message);
+                log::notice("{}; retrying", explain_refusal(last, *seen, change).message);
             }
             refused = last;
             held = *seen;
@@ -368,7 +368,7 @@ Outcome MirrorAgent::stop() {
     adapters_.caretaker.withdraw(deadline_);
     const auto deadline = deadline_.within(adapters_.clock, withdrawal_timeout);
     if (const auto gone = adapters_.score.withdraw(deadline); !gone) {
-        log::info("the promotion score was not withdrawn: {}", gone.error().message);
+        log::info("cannot remove the promotion score: {}", gone.error().message);
     }
     return Outcome::ok();
 }
@@ -378,8 +378,9 @@ Outcome MirrorAgent::stop() {
 Status MirrorAgent::order_promotion(const Observation& seen, bool of_stale_data) {
     TRY(adapters_.caretaker.prepare_promotion(seen, of_stale_data, deadline_));
     if (of_stale_data) {
-        log::warning("{}: promoted although the peer may have newer data: an operator accepts it",
-                     settings_.resource);
+        log::warning(
+            "{}: promoting at the operator's request, although the peer may have newer data",
+            settings_.resource);
     }
     const auto promoted = of_stale_data ? adapters_.mirror.promote_stale(deadline_)
                                         : adapters_.mirror.promote(deadline_);

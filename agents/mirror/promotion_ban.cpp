@@ -50,8 +50,8 @@ Status place_ban(std::string_view resource, std::string_view clone, const Ban& b
                  process::CommandRunner& runner, const Deadline& deadline) {
     if (!plain_name(resource) || !plain_name(clone) || !plain_name(ban.node)) {
         return fail(ErrorKind::invalid_config,
-                    fmt::format("no constraint can be made of \"{}\" and \"{}\"", printable(clone),
-                                printable(ban.node)));
+                    fmt::format("cannot create a constraint for \"{}\" and \"{}\"",
+                                printable(clone), printable(ban.node)));
     }
     std::string xml =
         fmt::format(R"(<rsc_location id="{}" rsc="{}" node="{}" role="Promoted" score="{}"/>)",
@@ -65,7 +65,7 @@ Status place_ban(std::string_view resource, std::string_view clone, const Ban& b
 Status renew_ban(std::string_view resource, const Ban& ban, process::CommandRunner& runner,
                  const Deadline& deadline) {
     if (!plain_name(resource)) {
-        return fail(ErrorKind::invalid_config, "the mirror's name is no plain name");
+        return fail(ErrorKind::invalid_config, "the mirror name is invalid");
     }
     std::string xml =
         fmt::format(R"(<rsc_location id="{}" score="{}"/>)", ban_id(resource), ban.score);
@@ -79,7 +79,7 @@ Status lift_ban(std::string_view resource, const Ban& ban, process::CommandRunne
                 const Deadline& deadline) {
     if (!plain_name(resource) || !plain_name(ban.node) || !plain_name(ban.score)) {
         return fail(ErrorKind::invalid_config,
-                    "the mirror's or the banned node's name is no plain name");
+                    "the name of the mirror or the banned node is invalid");
     }
     // Deleting what is not there succeeds.
     return runner
@@ -96,7 +96,7 @@ Result<std::optional<Ban>> read_ban(std::string_view resource, std::string_view 
                                     process::CommandRunner& runner, const Deadline& deadline,
                                     const std::function<bool()>& in_vain) {
     if (!plain_name(resource) || (!node.empty() && !plain_name(node))) {
-        return fail(ErrorKind::invalid_config, "the mirror's or the node's name is no plain name");
+        return fail(ErrorKind::invalid_config, "the mirror name or node name is invalid");
     }
     std::vector<std::string> argv{"cibadmin", "--query", "--timeout=3"};
     if (!node.empty()) {
@@ -114,7 +114,7 @@ Result<std::optional<Ban>> read_ban(std::string_view resource, std::string_view 
     Ban ban{attribute(said->out, "node"), attribute(said->out, "score")};
     if (!plain_name(ban.node) || !plain_name(ban.score)) {
         return fail(ErrorKind::protocol,
-                    fmt::format("{} is not as twinsite wrote it", ban_id(resource)));
+                    fmt::format("{} was modified outside twinsite", ban_id(resource)));
     }
     return std::optional(std::move(ban));
 }
@@ -133,7 +133,7 @@ Result<bool> lift_ban_when_whole(std::string_view resource, const std::string& n
             return seen && vouches_for(*seen, node);
         });
     if (!whole) {
-        return fail(ErrorKind::conflict, "the mirror is not whole");
+        return fail(ErrorKind::conflict, "the mirror is not in sync");
     }
     return lift_ban(resource, *ban, runner, deadline).map([] { return true; });
 }

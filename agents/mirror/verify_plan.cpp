@@ -22,11 +22,11 @@ bool any_volume(const Observation& seen, Replication state) {
 Result<int> minute_of(std::string_view text) {
     const auto words = split(text, ":");
     const auto hour = words.size() == 2 ? parse_integer(words[0], 0, 23)
-                                        : fail(ErrorKind::invalid_config, "no time of day");
+                                        : fail(ErrorKind::invalid_config, "invalid time of day");
     const auto minute = words.size() == 2 ? parse_integer(words[1], 0, 59) : hour;
     if (!hour || !minute) {
         return fail(ErrorKind::invalid_config,
-                    fmt::format("\"{}\" is no time of day", printable(text)));
+                    fmt::format("\"{}\" is not a time of day", printable(text)));
     }
     return static_cast<int>(*hour * 60 + *minute);
 }
@@ -49,7 +49,8 @@ Result<DayWindow> parse_window(std::string_view text) {
     const auto end = words.size() == 2 ? minute_of(words[1]) : begin;
     if (!begin || !end || words.size() != 2) {
         return fail(ErrorKind::invalid_config,
-                    fmt::format("verify_window is like 22:00-05:00, not \"{}\"", printable(text)));
+                    fmt::format("verify_window must be a range such as 22:00-05:00, not \"{}\"",
+                                printable(text)));
     }
     return DayWindow{*begin, *end};
 }

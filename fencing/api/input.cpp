@@ -49,9 +49,8 @@ void take(const Program& program, Input& input, std::string_view key, std::strin
     if (option == nullptr) {
         const std::string near = nearest(key, known_names(program));
         input.warnings.push_back(
-            near.empty() ? fmt::format("parameter \"{}\" is not known and ignored", printable(key))
-                         : fmt::format("parameter \"{}\" is not known and ignored; is "
-                                       "it {}?",
+            near.empty() ? fmt::format("ignoring unknown parameter \"{}\"", printable(key))
+                         : fmt::format("ignoring unknown parameter \"{}\"; did you mean {}?",
                                        printable(key), near));
         return;
     }
@@ -114,7 +113,7 @@ void count_verbose(Input& input) {
 
 tl::unexpected<Error> not_an_option(std::string_view word) {
     return fail(ErrorKind::invalid_config,
-                fmt::format("\"{}\" is not an option; --help shows them", word));
+                fmt::format("\"{}\" is not an option; see --help", word));
 }
 
 constexpr std::size_t longest_input = 1024UL * 1024UL;
@@ -184,7 +183,7 @@ Result<Input> read_command_line(const Program& program, std::span<const char* co
         }
         const std::string word = printable(argv[static_cast<std::size_t>(std::max(optind, 1) - 1)]);
         if (code == ':') {
-            return fail(ErrorKind::invalid_config, fmt::format("{} lacks its argument", word));
+            return fail(ErrorKind::invalid_config, fmt::format("{} requires an argument", word));
         }
         if (code == '?') {
             return not_an_option(word);

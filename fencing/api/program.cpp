@@ -118,7 +118,7 @@ const std::vector<Option>& common_options() {
         {.name = "quiet",
          .letter = 'q',
          .type = Type::boolean,
-         .shortdesc = "Write no messages to stderr"},
+         .shortdesc = "Do not write messages to stderr"},
         {.name = "verbose",
          .letter = 'v',
          .type = Type::boolean,
@@ -158,14 +158,15 @@ std::string metadata(const Program& program) {
 }
 
 std::string manual(const Program& program) {
-    std::string page = fmt::format(
-        ".TH {0} 8 \"\" \"twinsite {1}\" \"Fence agents\"\n"
-        ".SH NAME\n{2} \\- {3}\n"
-        ".SH SYNOPSIS\n.B {2}\n[options]\n.PP\n"
-        "Without arguments the options are read from standard input, one \"name=value\" a line.\n"
-        ".SH DESCRIPTION\n{4}\n.SH ACTIONS\n",
-        to_upper(program.name), TWINSITE_VERSION, program.name, roff(program.shortdesc),
-        roff(program.longdesc));
+    std::string page =
+        fmt::format(".TH {0} 8 \"\" \"twinsite {1}\" \"Fence agents\"\n"
+                    ".SH NAME\n{2} \\- {3}\n"
+                    ".SH SYNOPSIS\n.B {2}\n[options]\n.PP\nWithout arguments, options are read "
+                    "from standard input, one \"name=value\" per line.\n"
+                    ".SH DESCRIPTION\n{4}\n"
+                    ".SH ACTIONS\n",
+                    to_upper(program.name), TWINSITE_VERSION, program.name, roff(program.shortdesc),
+                    roff(program.longdesc));
     const auto out = std::back_inserter(page);
     for (const Action& action : program.actions) {
         fmt::format_to(out, ".TP\n.B {}\n{}\n", roff(action.name), roff(action.description));

@@ -40,12 +40,13 @@ Result<Wish> wish_of(const Input& input) {
     if (std::none_of(actions.begin(), actions.end(),
                      [&](const Action& each) { return each.name == wish.action; })) {
         return fail(ErrorKind::invalid_config,
-                    fmt::format("the action \"{}\" is not known", printable(wish.action)));
+                    fmt::format("unknown action \"{}\"", printable(wish.action)));
     }
     const auto& steps = arbiter_program().find("step")->choices;
     if (std::find(steps.begin(), steps.end(), wish.step) == steps.end()) {
         return fail(ErrorKind::invalid_config,
-                    fmt::format("step is {}, not \"{}\"", join(steps, ", "), printable(wish.step)));
+                    fmt::format("step must be one of {}, not \"{}\"", join(steps, ", "),
+                                printable(wish.step)));
     }
     for (const std::string& name :
          {input.node_name, value_of(input, "port"), value_of(input, "plug")}) {
@@ -53,7 +54,7 @@ Result<Wish> wish_of(const Input& input) {
     }
     if (wish.host.find_first_of(" \t\n/~") != std::string::npos) {
         return fail(ErrorKind::invalid_config,
-                    fmt::format("\"{}\" is no name of a host", printable(wish.host)));
+                    fmt::format("\"{}\" is not a valid host name", printable(wish.host)));
     }
     const std::string timeout = value_of(input, "power_timeout");
     wish.timeout = timeout.empty() ? usual_time(wish.step)
@@ -81,18 +82,20 @@ Result<ExitCode> perform(const Wish& wish, const std::string& socket) {
         }
         return reaches_witness(state)
                    ? Result<ExitCode>(ExitCode::success)
-                   : fail(ErrorKind::unreachable, "the witness does not answer this host");
+                   : fail(ErrorKind::unreachable, "the witness is unavailable from this host");
     }
     if (wish.host.empty()) {
-        return fail(ErrorKind::invalid_config, "plug is missing: which host?");
+        return fail(ErrorKind::invalid_config,
+                    "parameter plug is required: set it to the node name");
     }
     if (wish.action == "status") {
         return steps.status(wish.host);
     }
     if (const auto proven = steps.prove(wish.step, wish.host); !proven) {
-        return fail(proven.error().in(fmt::format("{} is not {}", wish.host, wish.step)));
+        return fail(
+            proven.error().in(fmt::format("cannot fence {} at step \"{}\"", wish.host, wish.step)));
     }
-    log::notice("{} is {}", wish.host, wish.step);
+    log::notice("{}: fencing step \"{}\" succeeded", wish.host, wish.step);
     return ExitCode::success;
 }
 
@@ -128,7 +131,7 @@ int main(int argc, char** argv) {
     try {
         return twinsite::fencing::run(argc, argv);
     } catch (const std::exception& bug) {
-        fmt::print(stderr, "fence_arbiter: a bug: {}\n", bug.what());
+        fmt::print(stderr, "fence_arbiter: internal error: {}\n", bug.what());
         return 1;
     }
 }

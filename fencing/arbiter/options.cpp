@@ -17,27 +17,27 @@ std::vector<Option> options() {
         {.name = "plug",
          .letter = 'n',
          .argument = "host",
-         .shortdesc = "The host, by its name in the cluster",
+         .shortdesc = "Cluster node name of the target",
          .old_name = "port"},
         {.name = "step",
          .letter = 's',
          .argument = "step",
          .type = Type::select,
          .shortdesc =
-             "What has to be proven: contained (it goes on beyond a cut, and nothing of it "
-             "will be started here), allowed (it may lose its power; stands before the "
-             "PDUs of a level), noted (it has lost its power; stands behind them), dead "
-             "(it has been silent for so long that it has ended itself)",
+             "Condition to confirm: contained (the node is running in another partition, and none "
+             "of its resources will start in this one), allowed (the node may be powered off; "
+             "precedes the PDUs in a fencing level), noted (the node has been powered off; follows "
+             "the PDUs), dead (the node has been unreachable long enough to have self-fenced)",
          .choices = {"contained", "allowed", "noted", "dead"},
          .required = true},
         {.name = "power_timeout",
          .argument = "seconds",
          .type = Type::second,
-         .shortdesc = "Give up when it is not proven after that long (default: 8 for contained and "
-                      "allowed, 5 for noted, 45 for dead)"},
+         .shortdesc = "Seconds to wait for confirmation (default: 8 for contained and allowed, 5 "
+                      "for noted, 45 for dead)"},
         {.name = "socket",
          .argument = "file",
-         .shortdesc = "Where twinsite-arbiter answers",
+         .shortdesc = "Path of the twinsite-arbiter socket",
          .default_value = arbiter::socket_file},
     };
     all.insert(all.end(), common_options().begin(), common_options().end());
@@ -46,15 +46,16 @@ std::vector<Option> options() {
 
 std::vector<Action> actions() {
     return {
-        {"off", "Succeeds when what step names is proven."},
-        {"reboot", "The same: the PDUs of the level switch on again. This is the default."},
-        {"on", "Does nothing, successfully."},
-        {"status", "Exits with 2 when the host is proven dead, 0 when it is a member or shows a "
-                   "sign of life at the witness, 1 when neither is known."},
-        {"monitor", "Succeeds when twinsite-arbiter answers, and the witness answers it."},
+        {"off", "Succeeds when the condition selected by step is confirmed."},
+        {"reboot",
+         "Same as off; the PDUs in the fencing level restore power. This is the default."},
+        {"on", "Has no effect and always succeeds."},
+        {"status", "Exits with 2 if the node is confirmed down, 0 if it is a member or is active "
+                   "at the witness, and 1 if its state is unknown."},
+        {"monitor", "Succeeds if twinsite-arbiter is running and can reach the witness."},
         {"validate-all", "Checks the parameters."},
-        {"metadata", "Prints the XML that clusters read."},
-        {"manpage", "Prints this manual in the format of man(7)."},
+        {"metadata", "Prints the agent metadata as XML."},
+        {"manpage", "Prints this manual page in man(7) format."},
     };
 }
 
@@ -63,14 +64,14 @@ std::vector<Action> actions() {
 const Program& arbiter_program() {
     static const Program it{
         .name = "fence_arbiter",
-        .shortdesc = "Fence agent for clusters whose sites both go on in a cut",
-        .longdesc = "fence_arbiter tells Pacemaker what the witness of the isolation policy "
-                    "\"arbitrated\" knows of a lost host. It switches nothing itself. \"twinsite "
-                    "render\" writes the fencing levels that it belongs into.",
+        .shortdesc = "Fence agent for clusters that keep both sites running in a network partition",
+        .longdesc = "fence_arbiter reports the state of a lost node to Pacemaker, as recorded by "
+                    "the witness of the \"arbitrated\" isolation policy. It does not control "
+                    "power. \"twinsite render\" generates the fencing levels that use it.",
         .options = options(),
         .actions = actions(),
-        .exit_status = "0 is success; for status it means on. 2 is off, for status only. "
-                       "Everything else is an error, and says nothing about the host."};
+        .exit_status = "0 means success (for status: on). 2 means off (status only). Any other "
+                       "value is an error, and the state of the node is unknown."};
     return it;
 }
 

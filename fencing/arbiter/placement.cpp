@@ -36,7 +36,7 @@ Result<Placement> Placement::read(std::string_view text) {
     const auto document = TRY(xml::parse(text));
     const xml::Element root = xml::root_of(document);
     if (!root.child("nodes") || !root.child("resources")) {
-        return fail(ErrorKind::protocol, "crm_mon does not tell what runs where");
+        return fail(ErrorKind::protocol, "cannot read the resource locations from crm_mon");
     }
     Placement placement;
     for (const xml::Element& node : root.child("nodes").children("node")) {

@@ -49,7 +49,7 @@ Result<Verdict> Steps::is_beyond_a_cut(const std::string& host) {
         const auto links = runner_.run_ok({{"corosync-cfgtool", "-n"}, {}, {}}, deadline_);
         if (links &&
             links->find(fmt::format("nodeid: {} reachable", reply.revision)) != std::string::npos) {
-            return Verdict{Proof::not_yet, fmt::format("the link to {} is back", host)};
+            return Verdict{Proof::not_yet, fmt::format("the link to {} is up again", host)};
         }
     }
     return Verdict{reply.proof, reply.reason};
@@ -110,7 +110,7 @@ Status Steps::bar_copies(const std::string& host, const Placement& now) {
         });
         if (!barred) {
             return fail(ErrorKind::timeout,
-                        fmt::format("the cluster may still promote the copy {}", copy));
+                        fmt::format("the cluster may still promote the replica {}", copy));
         }
     }
     return {};
@@ -128,8 +128,9 @@ Status Steps::hold_vms(const std::string& host, const Placement& now) {
             return now.may_be_promoted_here(site::mirror_id(lun));
         });
         if (away) {
-            log::notice("{} was away from its LUN, and may run on {} for some minutes yet",
-                        resource, host);
+            log::notice(
+                "{} was not in the site of its LUN and may keep running on {} for several minutes",
+                resource, host);
             TRY(runner_.run_ok(
                 {{"cibadmin", "--modify", "--allow-create", "--scope=constraints", "--xml-pipe"},
                  constraint_for(resource, host),
@@ -154,7 +155,8 @@ Status Steps::release_vms(const arbiter::Reply& state) {
     const Milliseconds age = time("ring_age_ms");
     const Milliseconds stopped = time("stopped_ms");
     if (stopped == Milliseconds(0)) {
-        return fail(ErrorKind::protocol, "the arbiter does not say when a host has stopped a VM");
+        return fail(ErrorKind::protocol,
+                    "the arbiter did not report how long a host takes to stop a VM");
     }
     const std::string constraints =
         TRY(runner_.run_ok({{"cibadmin", "--query", "--scope=constraints"}, {}, {}}, deadline_));
@@ -202,9 +204,9 @@ Result<ExitCode> Steps::status(const std::string& host) {
     if (flag("member") || flag("present")) {
         return ExitCode::success;
     }
-    return flag("dead")
-               ? Result<ExitCode>(ExitCode::off)
-               : fail(ErrorKind::conflict, fmt::format("nothing is known of {}", printable(host)));
+    return flag("dead") ? Result<ExitCode>(ExitCode::off)
+                        : fail(ErrorKind::conflict,
+                               fmt::format("the state of {} is unknown", printable(host)));
 }
 
 } // namespace twinsite::fencing

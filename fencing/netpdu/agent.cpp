@@ -56,7 +56,7 @@ std::vector<Finding> findings_about(const std::vector<std::string>& identifiers,
         if (!reading.locked.empty()) {
             why = fmt::format("cannot be switched ({})", reading.locked);
         } else if (reading.state == OutletState::unknown || reading.state == OutletState::error) {
-            why = fmt::format("cannot be told: {} ({})", to_string(reading.state), reading.detail);
+            why = fmt::format("cannot be read: {} ({})", to_string(reading.state), reading.detail);
         } else {
             continue;
         }
@@ -170,7 +170,7 @@ void Agent::switch_on_again(const std::vector<std::string>& outlets) {
         on = switch_all(outlets, OutletState::on, deadline, to_come_on);
     }
     if (!on) {
-        log::warning("the node was off, and is not on again yet: {}", on.error().message);
+        log::warning("the node was powered off, but is not back on yet: {}", on.error().message);
     }
 }
 
@@ -194,7 +194,7 @@ Result<Outcome> Agent::reboot_by_cycle(const std::vector<std::string>& outlets) 
     TRY(power::cycle_outlets(device_, outlets, clock_, timing));
     if (const auto on = power::await_outlets(device_, outlets, OutletState::on, clock_, timing);
         !on) {
-        log::warning("the node was off, and is not on again yet: {}", on.error().message);
+        log::warning("the node was powered off, but is not back on yet: {}", on.error().message);
     }
     return Outcome{.output = "Success: Rebooted\n"};
 }
@@ -277,8 +277,7 @@ Result<Outcome> Agent::prove_write(const std::vector<std::string>& watched,
         }
         const auto write = TRY(std::move(proof));
         if (write == power::WriteProof::impossible) {
-            log::debug("this family has no command that switches nothing: write access is not "
-                       "proven");
+            log::debug("write access was not verified: this PDU family has no no-op command");
         }
         break;
     }

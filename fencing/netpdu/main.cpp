@@ -30,7 +30,7 @@ Result<power::Model> detect(const Settings& settings, power::SnmpClient& client,
     std::vector<std::string> rejected;
     auto model = power::detect_model(client, settings.model_dir, deadline, rejected);
     for (const std::string& reason : rejected) {
-        log::warning("a model is left out: {}", reason);
+        log::warning("skipping a model file: {}", reason);
     }
     return model;
 }
@@ -54,7 +54,8 @@ Result<std::unique_ptr<power::PowerDevice>> snmp_device(const Settings& settings
         auto detected = TRY(detect(settings, *client, deadline));
         model = std::move(detected);
     }
-    log::debug("{} is {}", printable(settings.target.address), model->title);
+    log::debug("{}: fencing step \"{}\" succeeded", printable(settings.target.address),
+               model->title);
     return power::make_snmp_device(std::move(*model->snmp), std::move(client));
 }
 
@@ -74,7 +75,7 @@ Result<std::unique_ptr<power::PowerDevice>> open_device(const Settings& settings
 
 Result<Outcome> validate(const Settings& settings, Clock& clock, const Deadline& deadline) {
     if (settings.target.version != power::SnmpVersion::v3 && !settings.target.community.empty()) {
-        log::warning("with SNMP versions 1 and 2c everybody who can read the network can switch "
+        log::warning("with SNMP versions 1 and 2c, anyone who can capture the traffic can switch "
                      "the outlets: prefer version 3 (username, password_file)");
     }
     if (settings.model != "auto") {
@@ -120,8 +121,7 @@ void end_at_the_latest(const Settings& settings) {
     struct sigaction action {};
     // NOLINTNEXTLINE(cppcoreguidelines-pro-type-union-access): the type of the C struct.
     action.sa_handler = [](int) {
-        constexpr std::string_view reason =
-            "fence_netpdu: error: a step does not come to its end\n";
+        constexpr std::string_view reason = "fence_netpdu: error: an operation timed out\n";
         [[maybe_unused]] const ssize_t written =
             ::write(STDERR_FILENO, reason.data(), reason.size());
         ::_exit(static_cast<int>(ExitCode::error));
@@ -162,7 +162,7 @@ int main(int argc, char** argv) {
     try {
         return twinsite::fencing::run(argc, argv);
     } catch (const std::exception& bug) {
-        fmt::print(stderr, "fence_netpdu: a bug: {}\n", bug.what());
+        fmt::print(stderr, "fence_netpdu: internal error: {}\n", bug.what());
         return 1;
     }
 }

@@ -22,23 +22,25 @@ const std::vector<Option>& connection_options() {
          .letter = 'u',
          .argument = "port",
          .type = Type::integer,
-         .shortdesc = "UDP or TCP port of the PDU (default: 161 for SNMP, else the protocol's)"},
+         .shortdesc = "UDP or TCP port of the PDU (default: 161 for SNMP, otherwise the standard "
+                      "port of the protocol)"},
         {.name = "plug",
          .letter = 'n',
          .argument = "id",
-         .shortdesc = "Outlets that power the node, by number or name; several are separated by "
-                      "plug_separator and must all be off before any is switched on",
+         .shortdesc = "Outlets that power the node, by number or name, separated by "
+                      "plug_separator; all must be off before any is switched on",
          .old_name = "port"},
         {.name = "model",
          .argument = "family",
-         .shortdesc = "PDU family: the name of a model file, or auto to ask the device",
+         .shortdesc = "PDU family: the name of a model file, or auto to detect it",
          .default_value = "auto"},
         {.name = "method",
          .letter = 'm',
          .argument = "method",
          .type = Type::select,
-         .shortdesc = "How to reboot: onoff switches off and on again; cycle leaves both to the "
-                      "device, and succeeds only if all outlets were seen off in between",
+         .shortdesc =
+             "Reboot method: onoff sends separate off and on commands; cycle uses the power cycle "
+             "command of the device and succeeds only if all outlets were observed off",
          .default_value = "onoff",
          .choices = {"onoff", "cycle"}},
         {.name = "inet4_only",
@@ -59,24 +61,25 @@ const std::vector<Option>& snmp_options() {
          .letter = 'd',
          .argument = "version",
          .type = Type::select,
-         .shortdesc = "SNMP version (default: 3 when username is set, else 1)",
+         .shortdesc = "SNMP version (default: 3 if username is set, otherwise 1)",
          .choices = {"1", "2c", "3"}},
         {.name = "community",
          .letter = 'c',
          .argument = "community",
-         .shortdesc = "SNMP community with write access: versions 1 and 2c need it, or its file"},
+         .shortdesc =
+             "SNMP community with write access; versions 1 and 2c require this or community_file"},
         {.name = "community_file",
          .argument = "file",
          .shortdesc = "File whose first line is the community, readable by root only"},
         {.name = "username",
          .letter = 'l',
          .argument = "name",
-         .shortdesc = "SNMPv3 user, or user of an HTTP device",
+         .shortdesc = "User name for SNMPv3 or HTTP",
          .old_name = "login"},
         {.name = "password",
          .letter = 'p',
          .argument = "password",
-         .shortdesc = "Password of the user; for SNMPv3 the authentication password",
+         .shortdesc = "Login password, or SNMPv3 authentication password",
          .old_name = "passwd"},
         {.name = "password_file",
          .argument = "file",
@@ -84,7 +87,8 @@ const std::vector<Option>& snmp_options() {
         {.name = "password_script",
          .letter = 'S',
          .argument = "script",
-         .shortdesc = "Program whose first line of output is the password; no shell runs it",
+         .shortdesc =
+             "Program that prints the password on its first line; it is run without a shell",
          .old_name = "passwd_script"},
         {.name = "snmp_sec_level",
          .letter = 'E',
@@ -127,15 +131,15 @@ const std::vector<Option>& http_options() {
          .letter = 'z',
          .argument = "true/false",
          .type = Type::boolean,
-         .shortdesc = "Use TLS with PDUs that speak HTTP",
+         .shortdesc = "Use TLS for HTTP connections to the PDU",
          .default_value = "1"},
         {.name = "ssl_insecure",
          .type = Type::boolean,
          .shortdesc = "Do not verify the PDU's certificate"},
         {.name = "ssl_ca_file",
          .argument = "file",
-         .shortdesc = "PEM file of the authorities that may sign the PDU's certificate (default: "
-                      "the system's)"},
+         .shortdesc =
+             "PEM file of CA certificates for verifying the PDU (default: the system trust store)"},
     };
     return all;
 }
@@ -145,51 +149,51 @@ const std::vector<Option>& timing_options() {
         {.name = "power_timeout",
          .argument = "seconds",
          .type = Type::second,
-         .shortdesc = "One deadline over all steps, until the outlets are as wanted",
+         .shortdesc = "Total time allowed for the outlets to reach the requested state",
          .default_value = "20"},
         {.name = "login_timeout",
          .argument = "seconds",
          .type = Type::second,
-         .shortdesc = "Give up a device that does not answer at all after that long",
+         .shortdesc = "Time to wait for the first response from the device",
          .default_value = "5"},
         {.name = "shell_timeout",
          .argument = "seconds",
          .type = Type::second,
-         .shortdesc = "Give up one question that is not answered after that long",
+         .shortdesc = "Time to wait for the response to a single request",
          .default_value = "5"},
         {.name = "power_wait",
          .argument = "seconds",
          .type = Type::second,
-         .shortdesc = "Wait that long between a command and the first look at its effect",
+         .shortdesc = "Time to wait after a command before checking the outlets",
          .default_value = "0"},
         {.name = "settle_time",
          .argument = "seconds",
          .type = Type::second,
-         .shortdesc = "Outlets count as off when they were read so for that long without a break",
+         .shortdesc = "Time for which the outlets must continuously report off",
          .default_value = "1"},
         {.name = "reboot_hold",
          .argument = "seconds",
          .type = Type::second,
-         .shortdesc = "Keep the outlets off that long in a reboot",
+         .shortdesc = "Time to keep the outlets off during a reboot",
          .default_value = "2"},
         {.name = "stonith_status_sleep",
          .argument = "seconds",
          .type = Type::second,
-         .shortdesc = "The longest pause between two looks at the outlets",
+         .shortdesc = "Maximum interval between outlet status checks",
          .default_value = "1"},
         {.name = "delay",
          .argument = "seconds",
          .type = Type::second,
-         .shortdesc = "Wait that long before off or reboot",
+         .shortdesc = "Time to wait before an off or reboot action",
          .default_value = "0"},
         {.name = "retry_on",
          .argument = "attempts",
          .type = Type::integer,
-         .shortdesc = "How often a reboot tries to switch on again",
+         .shortdesc = "Number of attempts to restore power during a reboot",
          .default_value = "1"},
         {.name = "disable_timeout",
          .argument = "true/false",
-         .shortdesc = "Accepted and ignored: every wait has a deadline"},
+         .shortdesc = "Ignored (accepted for compatibility); timeouts always apply"},
     };
     return all;
 }
@@ -199,24 +203,25 @@ const std::vector<Option>& output_options() {
         {.name = "separator",
          .letter = 'C',
          .argument = "char",
-         .shortdesc = "Separator of the columns that list prints",
+         .shortdesc = "Column separator for the output of list",
          .default_value = ","},
         {.name = "plug_separator",
          .argument = "char",
-         .shortdesc = "Separator of several outlets in plug",
+         .shortdesc = "Separator for multiple outlets in plug",
          .default_value = ","},
         {.name = "model_dir",
          .argument = "directory",
-         .shortdesc = "Where the model files are",
+         .shortdesc = "Directory that contains the model files",
          .default_value = TWINSITE_MODEL_DIR},
         {.name = "verbose_level",
          .argument = "level",
          .type = Type::integer,
-         .shortdesc = "0 shows errors and warnings, 1 and more each step"},
+         .shortdesc = "Verbosity: 0 logs errors and warnings, 1 or higher logs each step"},
         {.name = "debug_file",
          .letter = 'D',
          .argument = "debugfile",
-         .shortdesc = "Accepted and ignored: messages go to stderr, which the cluster logs",
+         .shortdesc =
+             "Ignored (accepted for compatibility); messages go to stderr, which the cluster logs",
          .old_name = "debug"},
     };
     return all;
@@ -233,21 +238,21 @@ std::vector<Option> options() {
 
 const std::vector<Action>& actions() {
     static const std::vector<Action> all{
-        {"on", "Switches all outlets on. Succeeds when each was read as on."},
-        {"off", "Switches all outlets off. Succeeds when each was read as off, and all were so "
-                "at the same time."},
-        {"reboot", "Off as above, a pause, and on. Succeeds when off was proven, also when an "
-                   "outlet then does not come on; that is a warning. This is the default."},
-        {"status", "Exits with 0 when an outlet is on, 2 when all are off, 1 when that cannot be "
-                   "told."},
+        {"on", "Switches all outlets on. Succeeds when each one reports on."},
+        {"off", "Switches all outlets off. Succeeds when all of them report off at the same time."},
+        {"reboot",
+         "Switches all outlets off, waits, and switches them on. Succeeds if the power-off was "
+         "confirmed; an outlet that stays off causes only a warning. This is the default."},
+        {"status",
+         "Exits with 0 if any outlet is on, 2 if all are off, and 1 if the state is unknown."},
         {"list", "Prints each outlet: number, separator, name. Characters that would confuse "
                  "Pacemaker are replaced by '_'."},
-        {"list-status", "As list, with ON, OFF or UNKNOWN as third column."},
-        {"monitor", "Succeeds when the device is a PDU of the family, its outlets can be read, "
-                    "and, where the family has a command that switches nothing, written."},
+        {"list-status", "Same as list, with ON, OFF or UNKNOWN in a third column."},
+        {"monitor", "Succeeds if the device belongs to the PDU family and its outlets can be read. "
+                    "Also verifies write access if the family has a no-op command."},
         {"validate-all", "Checks the parameters without contacting the device."},
-        {"metadata", "Prints the XML that clusters read."},
-        {"manpage", "Prints this manual in the format of man(7)."},
+        {"metadata", "Prints the agent metadata as XML."},
+        {"manpage", "Prints this manual page in man(7) format."},
     };
     return all;
 }
@@ -260,16 +265,16 @@ const Program& netpdu() {
         .shortdesc = "Fence agent for networked power outlets (PDUs)",
         .longdesc =
             "fence_netpdu switches the power outlets of a node through a networked power "
-            "distribution unit (PDU). Success means that every outlet of the node was read back "
-            "from the device as wanted, all at the same time: an outlet that is pending, in error, "
-            "unreadable or unknown is never taken for off. A node with two power supplies on one "
-            "PDU names both outlets (plug=1,2, or pcmk_host_map=\"node1:1,2\"); with two PDUs it "
-            "needs two fence devices in one fencing level. Families of PDUs are model files; the "
-            "family is found by asking the device unless model names one.",
+            "distribution unit (PDU). An action succeeds only if the device reports the requested "
+            "state for all outlets of the node at the same time. An outlet that is pending, in "
+            "error, unreadable or unknown is never treated as off. For a node with two power "
+            "supplies on one PDU, specify both outlets (plug=1,2 or pcmk_host_map=\"node1:1,2\"). "
+            "With two PDUs, configure two fence devices in one fencing level. Each PDU family is "
+            "described by a model file and is detected automatically unless model is set.",
         .options = options(),
         .actions = actions(),
-        .exit_status = "0 is success; for status it means on. 2 is off, for status only. "
-                       "Everything else is an error, and says nothing about the outlets."};
+        .exit_status = "0 means success (for status: on). 2 means off (status only). Any other "
+                       "value is an error, and the state of the outlets is unknown."};
     return it;
 }
 

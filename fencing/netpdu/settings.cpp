@@ -112,7 +112,7 @@ power::SecurityLevel level_of(Reader& reader) {
         return power::SecurityLevel::no_auth_no_priv;
     }
     if (!password) {
-        reader.refuse("snmp_sec_level asks for authentication, but there is no password: set "
+        reader.refuse("snmp_sec_level requires authentication, but there is no password: set "
                       "password or password_file");
     }
     return level == "authpriv" ? power::SecurityLevel::auth_priv
@@ -128,13 +128,14 @@ void read_target(Reader& reader, power::SnmpTarget& target) {
     const bool only4 = reader.flag("inet4_only");
     const bool only6 = reader.flag("inet6_only");
     if (only4 && only6) {
-        reader.refuse("inet4_only and inet6_only contradict each other");
+        reader.refuse("inet4_only and inet6_only are mutually exclusive");
     }
     target.family = only4 ? 4 : only6 ? 6 : 0;
     target.version = version_of(reader);
     if (target.version != power::SnmpVersion::v3) {
         if (reader.given("snmp_version") && reader.given("snmp_sec_level")) {
-            reader.refuse("snmp_sec_level belongs to snmp_version 3, not to a community");
+            reader.refuse(
+                "snmp_sec_level requires snmp_version 3 and cannot be used with a community");
         }
         target.community = reader.text("community");
         return;
@@ -159,7 +160,7 @@ http::Target http_target(Reader& reader, const power::SnmpTarget& snmp) {
     target.ca_file = reader.text("ssl_ca_file");
     target.user = reader.text("username");
     target.timeout = snmp.timeout;
-    target.untrusted_advice = "; name the authority's file in ssl_ca_file, or set ssl_insecure=1";
+    target.untrusted_advice = "; set ssl_ca_file to the CA certificate, or set ssl_insecure=1";
     target.no_tls_advice = "; a device without TLS needs ssl=0";
     return target;
 }
@@ -227,7 +228,8 @@ Result<Settings> settings_of(const Input& input) {
     settings.poll_interval = std::max(reader.seconds("stonith_status_sleep"), Milliseconds(50));
     settings.settle = reader.seconds("settle_time");
     if (settings.settle >= settings.power_timeout) {
-        reader.refuse("power_timeout must be longer than settle_time: nothing could ever be off");
+        reader.refuse(
+            "power_timeout must be longer than settle_time, or a power-off can never be confirmed");
     }
     settings.delay = reader.seconds("delay");
     settings.retry_on = static_cast<unsigned>(reader.number("retry_on", 0, 100, 1));
@@ -258,7 +260,8 @@ Status fetch(std::string& into, const std::string& file, const std::string& scri
         const auto output = TRY(runner.run({{script}, {}, {}}, deadline));
         const auto printed = lines(output.out);
         if (!output.ok() || printed.empty() || printed.front().empty()) {
-            return fail(ErrorKind::invalid_config, fmt::format("{} gave no password", script));
+            return fail(ErrorKind::invalid_config,
+                        fmt::format("{} did not print a password", script));
         }
         into = printed.front();
     }

@@ -19,10 +19,11 @@ constexpr std::size_t longest_reply = 1024UL * 1024UL;
 constexpr std::array<std::string_view, 3> proofs{"given", "not-yet", "refused"};
 
 tl::unexpected<Error> silent(std::string_view why) {
-    return fail(ErrorKind::unreachable,
-                fmt::format("twinsite-arbiter does not answer ({}): \"systemctl status "
-                            "twinsite-arbiter\"",
-                            why));
+    return fail(
+        ErrorKind::unreachable,
+        fmt::format(
+            "twinsite-arbiter is unreachable ({}): see \"systemctl status twinsite-arbiter\"",
+            why));
 }
 
 Result<FileDescriptor> connect_to(const std::filesystem::path& file) {
@@ -73,7 +74,7 @@ Result<Reply> parse_reply(std::string_view line) {
             }
         }
     }
-    return fail(ErrorKind::protocol, "twinsite-arbiter answers what nobody understands");
+    return fail(ErrorKind::protocol, "twinsite-arbiter sent an invalid reply");
 }
 
 Result<Reply> ask(const std::vector<std::string>& words, Clock& clock, const Deadline& deadline,
@@ -82,7 +83,7 @@ Result<Reply> ask(const std::vector<std::string>& words, Clock& clock, const Dea
     const std::string question = join(words, " ") + "\n";
     if (::send(socket.get(), question.data(), question.size(), MSG_NOSIGNAL) !=
         static_cast<ssize_t>(question.size())) {
-        return silent("it takes no question");
+        return silent("cannot send the request");
     }
     std::string answer;
     std::array<char, 4096> buffer{};
@@ -90,11 +91,11 @@ Result<Reply> ask(const std::vector<std::string>& words, Clock& clock, const Dea
         pollfd waits{socket.get(), POLLIN, 0};
         const auto left = static_cast<int>(deadline.left(clock).count());
         if (::poll(&waits, 1, left) <= 0) {
-            return silent("no reply in time");
+            return silent("timed out");
         }
         const ssize_t got = ::read(socket.get(), buffer.data(), buffer.size());
         if (got <= 0) {
-            return silent("it hung up");
+            return silent("connection closed");
         }
         answer.append(buffer.data(), static_cast<std::size_t>(got));
     }

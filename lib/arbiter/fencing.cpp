@@ -30,43 +30,46 @@ Verdict is_contained(const Hosts& hosts, const Standing& here, const WitnessStat
         return {Proof::refused, fmt::format("{} belongs to this site", target)};
     }
     if (here.members.contains(target)) {
-        return {Proof::refused, fmt::format("{} is a member of this part of the cluster", target)};
+        return {Proof::refused, fmt::format("{} is a member of this partition", target)};
     }
     const Lead lead = seen.lead(hosts, site);
     if (!both(lead.hosts, here.members).empty()) {
-        return {Proof::refused, fmt::format("{} goes on in this part of the cluster", site)};
+        return {Proof::refused, fmt::format("{} continues in this partition", site)};
     }
     if (!lead.hosts.contains(target)) {
-        return {Proof::refused, fmt::format("{} goes on without {}", site, target)};
+        return {Proof::refused, fmt::format("{} continues without {}", site, target)};
     }
     const Presence* word = word_of(seen, here, target);
     if (word == nullptr) {
-        return {Proof::refused, fmt::format("{} shows no sign of life", target)};
+        return {Proof::refused, fmt::format("{} is not active at the witness", target)};
     }
     if (word->members.contains(here.host) || !word->quorate) {
-        return {Proof::not_yet, fmt::format("{} has not yet decided to go on by itself", site)};
+        return {Proof::not_yet,
+                fmt::format("{} has not yet formed its own quorate partition", site)};
     }
-    return {Proof::given, fmt::format("{} goes on by itself, beyond the cut", target)};
+    return {Proof::given, fmt::format("{} continues in another partition", target)};
 }
 
 Verdict may_fence(const Hosts& hosts, const Standing& here, const WitnessState& seen,
                   const std::string& target) {
     if (here.members.contains(target)) {
-        return {Proof::refused, fmt::format("{} is a member of this part of the cluster", target)};
+        return {Proof::refused, fmt::format("{} is a member of this partition", target)};
     }
     const std::string site = hosts.site_of(target);
     const Lead lead = seen.lead(hosts, site);
     if (!both(lead.hosts, here.members).empty() && !lead.hosts.contains(target)) {
-        return {Proof::given, fmt::format("{} goes on here, without {}", site, target)};
+        return {Proof::given,
+                fmt::format("{} continues in this partition without {}", site, target)};
     }
     for (const std::string& host : lead.hosts) {
         if (!here.members.contains(host) && seen.shows_life(host, here.members)) {
             return {Proof::not_yet,
-                    host == target ? fmt::format("{} shows signs of life", target)
-                                   : fmt::format("{} lives, and {} is of its site", host, target)};
+                    host == target ? fmt::format("{} is still active", target)
+                                   : fmt::format("{} is still active, and {} is in the same site",
+                                                 host, target)};
         }
     }
-    return {Proof::given, fmt::format("nobody of {} shows a sign of life", site)};
+    return {Proof::given, fmt::format("no node of {} is active at the witness", site)};
 }
 
 Verdict may_fence_member(const std::string& target, Milliseconds member_for, bool unclean) {
@@ -74,24 +77,25 @@ Verdict may_fence_member(const std::string& target, Milliseconds member_for, boo
     // A request from before its return has been refused at every level by then.
     constexpr Milliseconds no_request_is_older{60'000};
     if (member_for < known_to_pacemaker) {
-        return {Proof::not_yet, fmt::format("{} has just come back", target)};
+        return {Proof::not_yet, fmt::format("{} has just rejoined", target)};
     }
     return unclean || member_for >= no_request_is_older
                ? Verdict{Proof::given,
-                         fmt::format("{} is a member, and its own cluster asks", target)}
+                         fmt::format("{} is a member, and its own partition requests fencing",
+                                     target)}
                : Verdict{Proof::refused,
-                         fmt::format("{} is back, and no longer unclean; on request a "
-                                     "member is fenced after its first minute",
+                         fmt::format("{} has rejoined and is no longer unclean; a member can be "
+                                     "fenced on request after its first minute",
                                      target)};
 }
 
 Verdict is_dead_by_time(const Hosts& hosts, const Standing& here, const WitnessState& seen,
                         const std::string& target, const Silence& silence, const Bounds& bounds) {
     if (here.members.contains(target)) {
-        return {Proof::refused, fmt::format("{} is a member of this part of the cluster", target)};
+        return {Proof::refused, fmt::format("{} is a member of this partition", target)};
     }
     if (!silence.no_life || seen.shows_life(target, here.members)) {
-        return {Proof::refused, fmt::format("{} shows signs of life", target)};
+        return {Proof::refused, fmt::format("{} is still active", target)};
     }
     const Names unknown = seen.unaccounted(hosts, here.members);
     if (unknown.size() >= hosts.quorum()) {
@@ -100,10 +104,10 @@ Verdict is_dead_by_time(const Hosts& hosts, const Standing& here, const WitnessS
                                             target, unknown.size())};
     }
     if (silence.gone < bounds.gone || *silence.no_life < bounds.no_life) {
-        return {Proof::not_yet, fmt::format("{} may not have ended itself yet", target)};
+        return {Proof::not_yet, fmt::format("{} may not have self-fenced yet", target)};
     }
-    return {Proof::given, fmt::format("{} has been without the witness and without us for so long "
-                                      "that it has ended itself",
+    return {Proof::given, fmt::format("{} has been isolated from the witness and this partition "
+                                      "long enough to have self-fenced",
                                       target)};
 }
 

@@ -13,11 +13,11 @@ constexpr Milliseconds oldest_sight{30'000};
 
 Verdict of_decision(const Standing& here, const Decision& decision) {
     if (decision.ring != here.ring || decision.vote == Vote::undecided) {
-        return {Proof::not_yet, "whether this part of the cluster goes on is not decided yet"};
+        return {Proof::not_yet, "arbitration for this partition is pending"};
     }
     return decision.vote == Vote::yes
-               ? Verdict{Proof::given, "this part of the cluster goes on"}
-               : Verdict{Proof::refused, "this part of the cluster does not go on"};
+               ? Verdict{Proof::given, "this partition won the arbitration"}
+               : Verdict{Proof::refused, "this partition lost the arbitration"};
 }
 
 } // namespace
@@ -25,9 +25,8 @@ Verdict of_decision(const Standing& here, const Decision& decision) {
 Verdict may_go_on(const Standing& here, const Decision& decision, const Parted& parted,
                   Milliseconds notice) {
     if (here.members.contains(parted.peer) && parted.lost_for < notice) {
-        return {Proof::not_yet, fmt::format("Corosync has not yet had the time to notice that {} "
-                                            "is gone",
-                                            parted.peer)};
+        return {Proof::not_yet,
+                fmt::format("waiting for Corosync to detect the loss of {}", parted.peer)};
     }
     return of_decision(here, decision);
 }
@@ -42,7 +41,8 @@ Verdict may_promote(const Hosts& hosts, const Standing& here, const Decision& de
     const auto solo = seen.solos.find(parted.lun);
     if (solo != seen.solos.end() && solo->second.site != site) {
         return {Proof::refused,
-                fmt::format("{} wrote it alone, and has the only good copy", solo->second.site)};
+                fmt::format("{} has unreplicated writes and the only up-to-date replica",
+                            solo->second.site)};
     }
     // A planned move: Pacemaker has it demoted there, and promoted here, in one cluster.
     const bool handed_over = parted.peer_was_unpromoted && here.members.contains(parted.peer);
@@ -52,21 +52,23 @@ Verdict may_promote(const Hosts& hosts, const Standing& here, const Decision& de
         return verdict;
     }
     if (solo != seen.solos.end()) {
-        return {Proof::given, "this site wrote it last, alone"};
+        return {Proof::given, "this site has the latest writes"};
     }
     if (seen.is_dead(parted.peer)) {
         return {Proof::given,
-                fmt::format("{} is dead, and had written nothing alone", parted.peer)};
+                fmt::format("{} is down and had no unreplicated writes", parted.peer)};
     }
     if (handed_over) {
-        return {Proof::given, fmt::format("{} has given it up", parted.peer)};
+        return {Proof::given, fmt::format("{} has released the LUN", parted.peer)};
     }
     if (parted.home != site) {
-        return {Proof::refused, fmt::format("{} is not proven dead", parted.peer)};
+        return {Proof::refused, fmt::format("{} is not confirmed down", parted.peer)};
     }
     return parted.lost_for < notice + head_start
-               ? Verdict{Proof::not_yet, fmt::format("it may be promoted on {}", parted.peer)}
-               : Verdict{Proof::given, "it is at home, and nobody has written it alone"};
+               ? Verdict{Proof::not_yet,
+                         fmt::format("the LUN may still be promoted on {}", parted.peer)}
+               : Verdict{Proof::given,
+                         "the LUN is in its home site and has no unreplicated writes"};
 }
 
 } // namespace twinsite::arbiter

@@ -45,14 +45,14 @@ Contest contest(const Hosts& hosts, const Standing& here, const WitnessState& se
     std::erase_if(contenders, [&](const std::string& host) { return seen.is_dead(host); });
     if (both(ours, lead.hosts).empty() && !contenders.empty()) {
         return {Right::lost,
-                fmt::format("{} of {} goes on without this host", listed(contenders), site)};
+                fmt::format("{} of {} continues without this host", listed(contenders), site)};
     }
     // Who is with so many has more right than anybody else can have.
     if (here.members.size() >= hosts.quorum()) {
-        return {Right::to_take, fmt::format("{} takes the lead of {}", listed(ours), site)};
+        return {Right::to_take, fmt::format("{} now represents {}", listed(ours), site)};
     }
     if (!here.was_quorate && here.ring_age < waits.start) {
-        return {Right::to_wait, "other hosts may be starting, too"};
+        return {Right::to_wait, "other hosts may also be starting"};
     }
     const bool others_first =
         std::any_of(contenders.begin(), contenders.end(), [&](const auto& host) {
@@ -62,9 +62,9 @@ Contest contest(const Hosts& hosts, const Standing& here, const WitnessState& se
                     outranks(contender->second, here));
         });
     if (others_first && here.ring_age < waits.contenders) {
-        return {Right::to_wait, fmt::format("{} may go on instead", listed(contenders))};
+        return {Right::to_wait, fmt::format("{} may continue instead", listed(contenders))};
     }
-    return {Right::to_take, fmt::format("{} takes the lead of {}", listed(ours), site)};
+    return {Right::to_take, fmt::format("{} now represents {}", listed(ours), site)};
 }
 
 } // namespace
@@ -72,7 +72,7 @@ Contest contest(const Hosts& hosts, const Standing& here, const WitnessState& se
 Judgement judge(const Hosts& hosts, const Standing& here, const WitnessState& seen,
                 const Waits& waits) {
     const std::string own = hosts.site_of(here.host);
-    Judgement judgement{.vote = Vote::yes, .reason = "this part of the cluster goes on"};
+    Judgement judgement{.vote = Vote::yes, .reason = "this partition won the arbitration"};
     for (const auto& [site, all] : hosts.by_site) {
         if (both(here.members, all).empty()) {
             continue;
@@ -92,9 +92,8 @@ Judgement judge(const Hosts& hosts, const Standing& here, const WitnessState& se
     }
     const Names unknown = seen.unaccounted(hosts, here.members);
     if (unknown.size() >= hosts.quorum()) {
-        return {Vote::no,
-                {},
-                fmt::format("{} may have the quorum without the witness", listed(unknown))};
+        return {
+            Vote::no, {}, fmt::format("{} may have quorum without the witness", listed(unknown))};
     }
     return judgement;
 }

@@ -47,7 +47,7 @@ void add_guest(std::string& out, const Guest& guest) {
 Result<std::string_view> take_field(std::string_view& rest) {
     const auto end = rest.find('\0');
     if (end == std::string_view::npos) {
-        return fail(ErrorKind::protocol, "it is cut off");
+        return fail(ErrorKind::protocol, "it is truncated");
     }
     const std::string_view field = rest.substr(0, end);
     rest.remove_prefix(end + 1);
@@ -97,11 +97,11 @@ Status read(Message& message, std::string_view key, std::string_view value) {
 
 Result<Message> read_all(std::string_view rest) {
     if (TRY(take_field(rest)) != version) {
-        return fail(ErrorKind::protocol, "it is of another version");
+        return fail(ErrorKind::protocol, "its version is not supported");
     }
     const auto* kind = std::ranges::find(kinds, TRY(take_field(rest)));
     if (kind == kinds.end()) {
-        return fail(ErrorKind::protocol, "it is of an unknown kind");
+        return fail(ErrorKind::protocol, "its type is unknown");
     }
     Message message{.kind = static_cast<Message::Kind>(kind - kinds.begin())};
     while (!rest.empty()) {
@@ -115,7 +115,7 @@ Result<Message> read_all(std::string_view rest) {
 Status await(const FileDescriptor& socket, short what, const Deadline& deadline) {
     pollfd waits{socket.get(), what, 0};
     if (::poll(&waits, 1, static_cast<int>(deadline.left(SystemClock()).count())) != 1) {
-        return fail(ErrorKind::timeout, "twinsited does not answer in time");
+        return fail(ErrorKind::timeout, "the request to twinsited timed out");
     }
     return {};
 }
@@ -165,7 +165,7 @@ std::string to_datagram(const Message& message) {
 
 Result<Message> parse_message(std::string_view datagram) {
     return read_all(datagram).map_error([](const Error& error) {
-        return Error{ErrorKind::protocol, "a message is not understood: " + error.message};
+        return Error{ErrorKind::protocol, "invalid message: " + error.message};
     });
 }
 

@@ -44,7 +44,7 @@ struct Curl {
                         "HTTP needs libcurl: install the package libcurl4");
         }
         if (!library.complete()) {
-            return fail(ErrorKind::not_installed, "libcurl.so.4 lacks functions");
+            return fail(ErrorKind::not_installed, "libcurl.so.4 lacks required functions");
         }
         return curl;
     }
@@ -81,7 +81,8 @@ public:
     Result<std::string> send(const Request& request, const Deadline& deadline) override {
         const Milliseconds left = std::min(deadline.left(clock_), target_.timeout);
         if (left <= Milliseconds::zero()) {
-            return fail(ErrorKind::unreachable, fmt::format("no answer from {}", target_.address));
+            return fail(ErrorKind::unreachable,
+                        fmt::format("no response from {}", target_.address));
         }
         const std::string url = fmt::format("{}{}", base(), request.path);
         curl_slist* headers = curl_.append(nullptr, "Content-Type: application/json");
@@ -92,7 +93,7 @@ public:
         const CURLcode code = curl_.perform(handle_);
         if (answer.too_long) {
             return fail(ErrorKind::protocol,
-                        fmt::format("{} answers more than 1 MiB", target_.address));
+                        fmt::format("the response from {} is larger than 1 MiB", target_.address));
         }
         if (code != CURLE_OK) {
             if (target_.tls && was_cut_off(code) && !refuses_our_certificate()) {
@@ -192,10 +193,10 @@ private:
         const std::string text = fmt::format("{}: {}", target_.address, curl_.strerror(code));
         if (refuses_our_certificate()) {
             return {ErrorKind::permission,
-                    fmt::format("{} wants a certificate of this host, {}", target_.address,
+                    fmt::format("{} requires a client certificate, {}", target_.address,
                                 target_.certificate_file.empty()
-                                    ? "and none is configured"
-                                    : "and does not accept " + target_.certificate_file)};
+                                    ? "but none is configured"
+                                    : "but does not accept " + target_.certificate_file)};
         }
         switch (code) {
         case CURLE_PEER_FAILED_VERIFICATION:
@@ -204,7 +205,7 @@ private:
             return {ErrorKind::permission, text + target_.untrusted_advice};
         case CURLE_SSL_CERTPROBLEM:
             return {ErrorKind::permission,
-                    fmt::format("{} with {} is no certificate that can be used",
+                    fmt::format("{} and {} are not a usable certificate and key",
                                 target_.certificate_file, target_.key_file)};
         case CURLE_SSL_CONNECT_ERROR:
             return {ErrorKind::protocol, text + target_.no_tls_advice};
@@ -216,7 +217,7 @@ private:
         case CURLE_GOT_NOTHING:
         case CURLE_SEND_ERROR:
         case CURLE_RECV_ERROR:
-            return {ErrorKind::unreachable, fmt::format("no answer from {}", target_.address)};
+            return {ErrorKind::unreachable, fmt::format("no response from {}", target_.address)};
         default:
             return {ErrorKind::protocol, text};
         }
@@ -226,10 +227,10 @@ private:
                                    const std::string& body) const {
         const std::string said = target_.refusal == nullptr ? "" : target_.refusal(body);
         const std::string text =
-            fmt::format("{} answered {} to {} {}{}{}", target_.address, status, request.method,
+            fmt::format("{} returned {} for {} {}{}{}", target_.address, status, request.method,
                         printable(request.path), said.empty() ? "" : ": ", printable(said));
         if (status == 401 || status == 403) {
-            return {ErrorKind::permission, text + ": it refuses the user or password"};
+            return {ErrorKind::permission, text + ": the user or password was rejected"};
         }
         if (status == 404) {
             return {ErrorKind::not_found, text};
@@ -256,7 +257,7 @@ bool is_address(std::string_view text) {
 Result<std::unique_ptr<Client>> open(const Target& target, Clock& clock) {
     if (!is_address(target.address)) {
         return fail(ErrorKind::invalid_config,
-                    fmt::format("\"{}\" is no address", printable(target.address)));
+                    fmt::format("\"{}\" is not a valid address", printable(target.address)));
     }
     const auto curl = TRY(Curl::load());
     return std::make_unique<CurlClient>(curl, target, clock);

@@ -19,7 +19,7 @@ constexpr std::string_view last_line = "end\n";
 constexpr std::string_view never_seen = "contact -";
 
 Error damaged() {
-    return {ErrorKind::protocol, "the record of when the peer was last seen is damaged"};
+    return {ErrorKind::protocol, "the peer record is damaged"};
 }
 
 /// "contact SEEN AT ROLE DISK"
@@ -128,7 +128,7 @@ Result<Contact> read_contact(const std::filesystem::path& folder, std::string_vi
     const auto record = TRY(read_record(folder, resource));
     return record.contact
                ? Result<Contact>(*record.contact)
-               : fail(ErrorKind::not_found, "the peer was not seen since this node started");
+               : fail(ErrorKind::not_found, "the peer has not been seen since this node started");
 }
 
 } // namespace twinsite::mirror

@@ -81,9 +81,9 @@ bool attaching(const Observation& seen) {
 }
 
 constexpr std::string_view cut_off_reason =
-    "StandAlone: split off from its peer, by a split brain or by hand";
+    "StandAlone: disconnected from the peer manually or after a split brain";
 constexpr std::string_view unknown_role_reason =
-    "DRBD's word for this side's role is not understood: see drbdadm role";
+    "DRBD reports an unknown local role: see drbdadm role";
 
 /// The first thing about the peers that keeps the mirror from being whole.
 std::string peer_fault(const Observation& seen) {
@@ -111,9 +111,9 @@ std::string peer_fault(const Observation& seen) {
         for (const PeerVolume& volume : peer.volumes) {
             if (volume.replication != Replication::established &&
                 volume.replication != Replication::verify) {
-                return fmt::format("whether the peer's copy is kept alike is not known: the "
-                                   "replication is \"{}\"",
-                                   to_string(volume.replication));
+                return fmt::format(
+                    "cannot determine whether the peer is in sync: the replication state is \"{}\"",
+                    to_string(volume.replication));
             }
         }
     }
@@ -123,7 +123,7 @@ std::string peer_fault(const Observation& seen) {
 std::string local_fault(const Observation& seen) {
     const Disk disk = local_disk(seen);
     if (disk == Disk::consistent) {
-        return "local data is Consistent, but the peer may have newer: bring the peer back first";
+        return "local data is Consistent, but the peer may have newer data: restore the peer first";
     }
     for (const Peer& peer : seen.peers) {
         for (const PeerVolume& volume : peer.volumes) {
@@ -144,7 +144,7 @@ Assessment assess_promoted(const Observation& seen, const ScoreTable& scores) {
     } else if (some_peer_up_to_date(seen)) {
         result.score = diskless_client(seen) ? scores.good - 1 : scores.remote_only;
         result.degraded = !diskless_client(seen);
-        result.reason = fmt::format("works on the peer's copy only: {}", local_fault(seen));
+        result.reason = fmt::format("using only the peer's replica: {}", local_fault(seen));
     } else {
         return {.state = State::failed_promoted,
                 .score = never,
@@ -158,7 +158,7 @@ Assessment assess_promoted(const Observation& seen, const ScoreTable& scores) {
         const bool undecided = seen.suspended.find("fencing") != std::string::npos;
         result.score = undecided ? result.score : never;
         result.degraded = true;
-        result.reason = "DRBD has lost its quorum";
+        result.reason = "DRBD has lost quorum";
     }
     return result;
 }
@@ -176,7 +176,7 @@ Assessment assess_client(const Observation& seen) {
 Assessment assess_unpromoted(const Observation& seen, const ScoreTable& scores) {
     Assessment result{.state = State::unpromoted};
     if (!has_quorum(seen)) {
-        result.reason = "DRBD has lost its quorum";
+        result.reason = "DRBD has lost quorum";
         result.degraded = true;
         return result;
     }
@@ -225,7 +225,8 @@ Result<ScoreTable> parse_scores(std::string_view text) {
         numbers[i] = static_cast<int>(*number);
     }
     if (!std::is_sorted(numbers.begin(), numbers.end())) {
-        return fail(ErrorKind::invalid_config, "the numbers of adjust_master_score decrease");
+        return fail(ErrorKind::invalid_config,
+                    "the values of adjust_master_score must not decrease");
     }
     return ScoreTable{numbers[0], numbers[1], numbers[2], numbers[3]};
 }
@@ -290,7 +291,7 @@ PromotionVerdict may_promote(const Observation& seen, const PromotionRules& rule
                    ? PromotionVerdict{Promotion::force, {}}
                    : PromotionVerdict{
                          Promotion::refused,
-                         "DRBD has no quorum: bring the peer back, or run twinsite go-live"};
+                         "DRBD has no quorum: restore the peer or run twinsite go-live"};
     }
     return {Promotion::go, {}};
 }

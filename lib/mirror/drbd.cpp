@@ -59,8 +59,8 @@ bool says_undefined(std::string_view reason) {
 
 Error undefined(std::string_view resource) {
     return {ErrorKind::not_found,
-            fmt::format("DRBD's configuration defines no resource {} for this node: see the files "
-                        "in /etc/drbd.d and the host names in them",
+            fmt::format("the DRBD configuration defines no resource {} for this node: check the "
+                        "files and host names in /etc/drbd.d",
                         resource)};
 }
 
@@ -71,16 +71,18 @@ std::string lasting_fault(const process::Output& output) {
         return output.err.find(text) != std::string::npos;
     };
     if (says("ambiguous node id")) {
-        return "its node-id in DRBD's file is not the one in its metadata: restore the order of "
+        return "the configured node-id does not match the DRBD metadata: restore the order of "
                "sites and copies in the topology";
     }
     if (says("Not enough free bitmap")) {
-        return "its metadata have no room for another peer: take the new copy out of the topology";
+        return "the DRBD metadata has no slot for another peer: remove the new replica from the "
+               "topology";
     }
     if (says("No valid meta data found")) {
-        return "its disk has no metadata for DRBD 9: those of 8.4 must be converted first";
+        return "the disk has no metadata for DRBD 9: 8.4 metadata must be converted first";
     }
-    return says("Parse error") ? "DRBD 9 cannot read its files: " + what_went_wrong(output) : "";
+    return says("Parse error") ? "DRBD 9 cannot parse its configuration: " + what_went_wrong(output)
+                               : "";
 }
 
 /// drbdadm adjust looks, then acts: whoever connects in between makes it fail (ERR_LOCAL_ADDR and
@@ -125,7 +127,7 @@ Status check_resource_name(std::string_view name) {
     if (name.empty() || name.size() > 63 || name.front() == '-' || name.front() == '.' ||
         name == "all" || !std::all_of(name.begin(), name.end(), allowed)) {
         return fail(ErrorKind::invalid_config,
-                    fmt::format("\"{}\" is no DRBD resource name", printable(name)));
+                    fmt::format("\"{}\" is not a valid DRBD resource name", printable(name)));
     }
     return {};
 }
@@ -152,7 +154,7 @@ Result<int> Drbd::module_version() const {
     const std::int64_t minor = number(2);
     if (major < 0 || minor < 0) {
         return fail(ErrorKind::protocol,
-                    fmt::format("{} names no DRBD version", paths_.proc_drbd.string()));
+                    fmt::format("{} does not contain a DRBD version", paths_.proc_drbd.string()));
     }
     if (major < 8 || (major == 8 && minor < 4)) {
         return fail(
@@ -184,9 +186,8 @@ Result<Observation> Drbd::observe(const Deadline& deadline) {
     if (!second_hand) {
         return seen;
     }
-    second_hand->detour = fmt::format("the kernel did not answer drbdsetup within {} s; this is "
-                                      "what /proc/drbd says",
-                                      timeout.count() / 1000);
+    second_hand->detour = fmt::format(
+        "drbdsetup timed out after {} s; using the state from /proc/drbd", timeout.count() / 1000);
     return second_hand;
 }
 
@@ -344,7 +345,7 @@ Status Drbd::demote(const Deadline& deadline) {
 Status Drbd::fetch_marked(const Deadline& deadline) {
     if (const auto version = TRY(module_version()); version >= 9) {
         return fail(ErrorKind::conflict,
-                    fmt::format("DRBD 9 would forget which blocks they are; on the promoted side: "
+                    fmt::format("DRBD 9 would lose track of the blocks; on the promoted node, run "
                                 "drbdadm invalidate-remote --reset-bitmap=no {}",
                                 resource_));
     }
@@ -383,7 +384,7 @@ Result<std::string> Drbd::generation(const Observation& seen, const Deadline& de
         TRY(outcome(what, output));
         all.emplace(volume.volume, TRY(parse_generation(output->out)));
     }
-    return all.empty() ? fail(ErrorKind::not_found, fmt::format("{} has no disk here", resource_))
+    return all.empty() ? fail(ErrorKind::not_found, fmt::format("{} has no local disk", resource_))
                        : Result<std::string>(to_string(all));
 }
 

@@ -11,8 +11,7 @@ namespace twinsite::mirror {
 
 namespace {
 
-constexpr std::string_view way_out =
-    "bring the peer back, or accept the loss with twinsite go-live";
+constexpr std::string_view way_out = "restore the peer, or accept the loss with twinsite go-live";
 
 bool up_to_date(const Observation& seen) {
     return !seen.volumes.empty() &&
@@ -54,26 +53,25 @@ std::string objection(const FenceQuestion& question) {
         return {};
     }
     return question.cluster.banned_node == question.own_node && !question.own_node.empty()
-               ? "the peer went on without us, and this copy has not been resynced since"
-           : question.peer_is_ahead ? "the peer has written what this copy lacks"
-           : !question.contact
-               ? "nobody noted when this side last saw its peer, which may have newer data"
-               : missing_writes(*question.contact, question.votes);
+               ? "the peer continued alone, and this replica has not been resynced"
+           : question.peer_is_ahead ? "the peer has newer data"
+           : !question.contact ? "no contact with the peer is on record, so it may have newer data"
+                               : missing_writes(*question.contact, question.votes);
 }
 
 FenceVerdict about_online_peer(const FenceQuestion& question) {
     const bool promoted_here = question.local.role == Role::primary;
     if (question.cluster.banned_node == question.own_node && !question.own_node.empty()) {
         return {.answer = FenceAnswer::peer_is_primary,
-                .reason = "the peer went on without us: our data is stale until it is resynced"};
+                .reason = "the peer continued alone: local data is stale until it is resynced"};
     }
     if (!promoted_here && question.cluster.replica == PeerReplica::promoted) {
         return {.answer = FenceAnswer::peer_is_primary,
-                .reason = "the peer is promoted and goes on without us: our data is getting stale"};
+                .reason = "the peer is promoted and continues alone: local data is becoming stale"};
     }
     if (!up_to_date(question.local)) {
         return {.answer = FenceAnswer::failed,
-                .reason = "our data is not known to be up to date, and the peer lives"};
+                .reason = "local data is not known to be up to date, and the peer is online"};
     }
     if (const std::string why = objection(question); !why.empty()) {
         return refused(why);
@@ -81,12 +79,11 @@ FenceVerdict about_online_peer(const FenceQuestion& question) {
     if (!question.cluster.quorum) {
         return {.answer = FenceAnswer::failed,
                 .ask_again = true,
-                .reason = "the peer lives, and without quorum nothing can keep it from promotion"};
+                .reason = "the peer is online and cannot be banned from promotion without quorum"};
     }
     return {.answer = FenceAnswer::peer_fenced,
             .ban_peer = true,
-            .reason = "the peer lives; the cluster is told not to promote it before it has "
-                      "resynced"};
+            .reason = "the peer is online and is banned from promotion until it has resynced"};
 }
 
 FenceVerdict about_dead_peer(const FenceQuestion& question) {
@@ -94,7 +91,7 @@ FenceVerdict about_dead_peer(const FenceQuestion& question) {
     // Consistent disk UpToDate: a dead peer does not make our data any newer.
     if (!up_to_date(question.local)) {
         return {.answer = FenceAnswer::peer_unreachable,
-                .reason = "the peer is down, but it may have had newer data than we"};
+                .reason = "the peer is down, but it may have newer data"};
     }
     // Never 6 here: the kernel would outdate what may be the last copy.
     if (const std::string why = objection(question); !why.empty()) {
@@ -103,7 +100,7 @@ FenceVerdict about_dead_peer(const FenceQuestion& question) {
     return {.answer = FenceAnswer::peer_unreachable,
             .reason = question.loss_accepted && question.local.role != Role::primary
                           ? "the operator accepts that the peer's last writes are lost"
-                          : "the cluster knows that the peer is down"};
+                          : "the cluster confirms that the peer is down"};
 }
 
 /// The peer's end need not be waited for where it could not be promoted anyway.
@@ -117,17 +114,18 @@ FenceVerdict about_lost_peer(const FenceQuestion& question) {
     const auto after = alone_after(question);
     if (!after) {
         if (question.votes.gone && question.votes.majority_rules) {
-            wait.reason += ", and those this side has lost may have the quorum";
+            wait.reason += ", and the lost nodes may have quorum";
         }
         return wait;
     }
     if (question.votes.settled < *after) {
-        wait.reason = "the peer is lost, and the cluster's membership has not settled yet";
+        wait.reason = "the peer is lost, and the cluster membership has not settled yet";
         return wait;
     }
-    return {.answer = FenceAnswer::peer_unreachable,
-            .reason = "the peer is lost, and those this side has lost cannot have the quorum: "
-                      "nobody can promote the peer's copy"};
+    return {
+        .answer = FenceAnswer::peer_unreachable,
+        .reason =
+            "the peer is lost and cannot be promoted, because the lost nodes cannot have quorum"};
 }
 
 /// Written alone, or refused: for as long as the question stands, the answer may change.
@@ -147,13 +145,13 @@ std::string missing_writes(const Contact& contact, const quorum::Share& votes) {
         return {};
     }
     if (!votes.known) {
-        return "whether the cluster here kept its majority since this side last saw its promoted "
-               "peer is not known: that may have written on";
+        return "the promoted peer may have newer data: the membership since the last contact is "
+               "unknown";
     }
     return 2 * votes.kept > votes.expected_most
                ? ""
-               : "the cluster here has been without a majority since this side last saw its "
-                 "promoted peer, which may have written on";
+               : "the promoted peer may have newer data: this partition lost its majority after "
+                 "the last contact";
 }
 
 std::string missing_writes(const PeerRecord& record, const Observation& seen, TimePoint now) {
@@ -166,7 +164,7 @@ std::string missing_writes(const PeerRecord& record, const Observation& seen, Ti
         }
         const auto contact = last_contact(record, seen, peer.name);
         if (!contact) {
-            return fmt::format("{} may have written what this copy lacks: {}", peer.name, way_out);
+            return fmt::format("{} may have newer data: {}", peer.name, way_out);
         }
         std::string why = missing_writes(*contact, record.members.share(0, contact->seen, now));
         if (!why.empty()) {
@@ -220,7 +218,7 @@ FenceVerdict decide_fence(const FenceQuestion& question) {
     case PeerNode::unknown:
         return {.answer = FenceAnswer::failed,
                 .ask_again = true,
-                .reason = "the cluster could not say whether the peer lives"};
+                .reason = "the cluster cannot determine the state of the peer"};
     }
     return {};
 }
@@ -230,21 +228,21 @@ namespace {
 /// WORD as drbdsetup's events2 and status print it (susp_str() of drbd-utils).
 std::string explained(std::string_view word, std::string_view fence_handler) {
     if (word == "fencing") {
-        return fmt::format("{}; it goes on when the peer is fenced or connected: see pcs stonith "
-                           "history; it surely has no power: stonith_admin --confirm NODE",
-                           fence_handler.empty() ? "the peer is lost, its end is not proven"
+        return fmt::format("{}; see pcs stonith history; only if the peer is powered off, run "
+                           "stonith_admin --confirm NODE",
+                           fence_handler.empty() ? "the peer is lost and not confirmed down"
                                                  : fence_handler);
     }
     if (word == "no-data") {
-        return "no up-to-date data can be reached: bring the peer or the disk back";
+        return "no up-to-date data is accessible: restore the peer or the disk";
     }
     if (word == "user") {
-        return "it was suspended by hand: drbdadm resume-io ends that";
+        return "it was suspended manually: run drbdadm resume-io";
     }
     if (word == "quorum") {
-        return "DRBD has lost its quorum: bring the peers back";
+        return "DRBD has lost quorum: restore the peers";
     }
-    return "drbdsetup status says why";
+    return "see drbdsetup status for the cause";
 }
 
 } // namespace
@@ -261,7 +259,7 @@ std::string standing_io(const Observation& seen, std::string_view fence_handler)
     for (const std::string& word : split(seen.suspended, ",")) {
         reasons.push_back(explained(word, fence_handler));
     }
-    return "I/O STANDS STILL: " + join(reasons, "; ");
+    return "I/O SUSPENDED: " + join(reasons, "; ");
 }
 
 std::string accept_loss_attribute(std::string_view resource) {

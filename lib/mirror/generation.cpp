@@ -35,7 +35,7 @@ Result<Generation> parse_generation(std::string_view text) {
     const auto words = split(trim(text), ":");
     if (words.size() < 4) {
         return fail(ErrorKind::protocol,
-                    fmt::format("\"{}\" are no generation identifiers", printable(text)));
+                    fmt::format("\"{}\" is not a list of generation identifiers", printable(text)));
     }
     std::array<std::uint64_t, 4> numbers{};
     for (std::size_t i = 0; i < numbers.size(); ++i) {
@@ -44,7 +44,7 @@ Result<Generation> parse_generation(std::string_view text) {
             std::from_chars(word.data(), word.data() + word.size(), numbers[i], 16);
         if (error != std::errc{} || end != word.data() + word.size()) {
             return fail(ErrorKind::protocol,
-                        fmt::format("\"{}\" is no generation identifier", printable(word)));
+                        fmt::format("\"{}\" is not a generation identifier", printable(word)));
         }
     }
     return Generation{numbers[0], numbers[1], {numbers[2], numbers[3]}};
@@ -101,7 +101,7 @@ Result<Generations> parse_generations(std::string_view text) {
             plain_form ? Result<std::int64_t>(0) : parse_integer(word.substr(0, equals), 0, 65534);
         if (!number) {
             return fail(ErrorKind::protocol,
-                        fmt::format("\"{}\" is no volume's generation", printable(word)));
+                        fmt::format("\"{}\" is not a valid volume generation", printable(word)));
         }
         const auto generation = TRY(parse_generation(plain_form ? word : word.substr(equals + 1)));
         all.emplace(static_cast<int>(*number), generation);

@@ -76,9 +76,9 @@ std::string naming_fault(const Observation& seen) {
     std::set<std::string_view> names;
     for (const Peer& peer : seen.peers) {
         if (has_several_peers(seen) && (peer.name.empty() || !names.insert(peer.name).second)) {
-            return fmt::format(
-                "the peer with node-id {} has no name of its own: name each host in DRBD's file",
-                peer.node_id);
+            return fmt::format("the peer with node-id {} has no unique name: name each host in the "
+                               "DRBD configuration",
+                               peer.node_id);
         }
     }
     return {};
@@ -95,8 +95,8 @@ std::string identity_fault(const Observation& seen, std::string_view name, int n
         return peer.node_id == node_id && (peer.name == name || all.size() == 1);
     });
     return same ? ""
-                : fmt::format("DRBD's file gives {} the node-id {}, and the running mirror does "
-                              "not: restore the file",
+                : fmt::format("the DRBD configuration gives {} the node-id {}, which does not "
+                              "match the running mirror: restore the file",
                               name, node_id);
 }
 

@@ -213,12 +213,12 @@ void take_connection_state(const std::string& word, Peer& peer, PeerVolume& volu
 Result<Observation> parse_status(std::string_view output, std::string_view resource) {
     const Json all = Json::parse(output, nullptr, false);
     if (!all.is_array()) {
-        return fail(ErrorKind::protocol, "drbdsetup status --json answered something else");
+        return fail(ErrorKind::protocol, "unexpected output from drbdsetup status --json");
     }
     Observation seen;
     for (const Json& each : all) {
         if (!each.is_object()) {
-            return fail(ErrorKind::protocol, "drbdsetup status --json answered something else");
+            return fail(ErrorKind::protocol, "unexpected output from drbdsetup status --json");
         }
         if (text(each, "name") != resource) {
             continue;
@@ -267,7 +267,7 @@ Result<Observation> parse_events(std::string_view output, std::string_view resou
     }
     if (!complete) {
         return fail(ErrorKind::protocol,
-                    fmt::format("drbdsetup's answer about {} was cut off", resource));
+                    fmt::format("the drbdsetup output for {} is truncated", resource));
     }
     return seen;
 }
@@ -285,7 +285,8 @@ Result<Observation> parse_proc_drbd(std::string_view text, const std::vector<int
         const auto roles = both(after(entry->state, "ro:"));
         const auto disks = both(after(entry->state, "ds:"));
         if (roles.second.empty() || disks.second.empty()) {
-            return fail(ErrorKind::protocol, fmt::format("/proc/drbd: minor {} is cut off", minor));
+            return fail(ErrorKind::protocol,
+                        fmt::format("/proc/drbd: the entry for minor {} is truncated", minor));
         }
         const int number = static_cast<int>(seen.volumes.size());
         PeerVolume there{
@@ -308,7 +309,7 @@ Result<Observation> parse_proc_drbd(std::string_view text, const std::vector<int
         seen.volumes.push_back({.volume = number, .minor = minor, .disk = disk_of(disks.first)});
     }
     if (minors.empty()) {
-        return fail(ErrorKind::not_found, "no minor to look for");
+        return fail(ErrorKind::not_found, "the resource has no minor numbers");
     }
     seen.peers.push_back(std::move(peer));
     return seen;
@@ -347,28 +348,28 @@ Options parse_options(std::string_view shown) {
 
 Status check_primaries(const Options& options, int promoted_max) {
     if (options.auto_promote) {
-        return fail(
-            ErrorKind::not_installed,
-            "auto-promote is on in this node's DRBD: whoever opens the device would promote "
-            "this copy past the cluster; write auto-promote no into the options of its file");
+        return fail(ErrorKind::not_installed,
+                    "auto-promote is on, so opening the device would bypass the cluster: set "
+                    "auto-promote no in the DRBD options");
     }
     if (promoted_max > 2) {
-        return fail(ErrorKind::invalid_config, "promoted-max is more than DRBD's two primaries");
+        return fail(ErrorKind::invalid_config,
+                    "promoted-max exceeds the DRBD limit of two primaries");
     }
     if (promoted_max == 2 && !options.allow_two_primaries) {
-        return fail(ErrorKind::not_installed,
-                    "promoted-max is 2, but allow-two-primaries of this node's DRBD is not set");
+        return fail(ErrorKind::not_installed, "promoted-max is 2, but allow-two-primaries is not "
+                                              "set in the local DRBD configuration");
     }
     if (promoted_max == 2 && options.fencing != "resource-and-stonith") {
-        return fail(
-            ErrorKind::not_installed,
-            fmt::format(
-                "two primaries need fencing resource-and-stonith in this node's DRBD, not {}",
-                printable(options.fencing)));
+        return fail(ErrorKind::not_installed,
+                    fmt::format("two primaries require fencing resource-and-stonith in the local "
+                                "DRBD configuration, not {}",
+                                printable(options.fencing)));
     }
     if (promoted_max == 1 && options.allow_two_primaries) {
-        return fail(ErrorKind::not_installed, "allow-two-primaries is set in this node's DRBD, but "
-                                              "promoted-max is 1: one of them is wrong");
+        return fail(ErrorKind::not_installed,
+                    "allow-two-primaries is set in the local DRBD configuration, but promoted-max "
+                    "is 1: change one of them");
     }
     return {};
 }

@@ -68,20 +68,19 @@ std::string names_of(std::span<const Look> looks) {
 /// LOOKS at the families that the sysObjectID SYSTEM is of: none of them fits.
 tl::unexpected<Error> no_family(const SnmpValue& system, std::span<const Look> looks) {
     if (looks.empty()) {
-        return fail(ErrorKind::not_found,
-                    fmt::format("the device's sysObjectID is {}, which no model knows: set the "
-                                "parameter model, or add a model file as "
-                                "docs/agents/fence_netpdu.md says",
-                                to_text(system)));
+        return fail(
+            ErrorKind::not_found,
+            fmt::format("the device's sysObjectID is {}, which matches no model: set the parameter "
+                        "model, or add a model file (see docs/agents/fence_netpdu.md)",
+                        to_text(system)));
     }
-    std::string why = fmt::format("it shows no outlets of {}: is it a switched PDU?",
-                                  looks.size() == 1 ? "that family" : "such a family");
+    std::string why = fmt::format("it reports no outlets of {}: check that it is a switched PDU",
+                                  looks.size() == 1 ? "that family" : "those families");
     for (const Look& look : looks) {
         why = look.has_outlets ? look.guards.error().message : why;
     }
-    return fail(ErrorKind::not_found,
-                fmt::format("the device's sysObjectID {} is that of {}, but {}", to_text(system),
-                            names_of(looks), why));
+    return fail(ErrorKind::not_found, fmt::format("the device's sysObjectID {} matches {}, but {}",
+                                                  to_text(system), names_of(looks), why));
 }
 
 std::vector<const Model*> speaking_snmp(std::span<const Model> models) {
@@ -123,8 +122,8 @@ Result<Model> detect_model(SnmpClient& client, const std::filesystem::path& fold
         return no_family(system, looks);
     }
     return fail(ErrorKind::not_found,
-                fmt::format("the device's sysObjectID is {}, which no model knows, and it has the "
-                            "tables of {}: set the parameter model to one of them",
+                fmt::format("the device's sysObjectID is {}, which matches no model, but it has "
+                            "the tables of {}: set the parameter model to one of them",
                             to_text(system), names_of(others)));
 }
 

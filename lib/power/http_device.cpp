@@ -81,7 +81,7 @@ private:
             return fail(ErrorKind::not_found, "the device has no such outlet");
         }
         if (known->outlet.ambiguous) {
-            return fail(ErrorKind::conflict, "the device shows the outlet twice");
+            return fail(ErrorKind::conflict, "the device reports the outlet twice");
         }
         const Result<http::Request> request = request_for(known->outlet);
         if (!request) {
@@ -121,7 +121,7 @@ private:
             const auto more = TRY(http_links(step, text));
             links.insert(links.end(), more.begin(), more.end());
             if (more.empty() || links.size() > longest_list) {
-                return fail(ErrorKind::protocol, "the device's list of outlets has no end");
+                return fail(ErrorKind::protocol, "the device's list of outlets is too long");
             }
         }
         return links;
@@ -162,7 +162,7 @@ private:
         for (std::size_t i = 0; i < outlets.size(); ++i) {
             known_.push_back({std::move(outlets[i]), paths[i]});
         }
-        return known_.empty() ? Status(fail(ErrorKind::protocol, "the device shows no outlets"))
+        return known_.empty() ? Status(fail(ErrorKind::protocol, "the device reports no outlets"))
                               : Status{};
     }
 
@@ -177,7 +177,7 @@ private:
                 TRY(client_->send({.method = "GET", .path = known.path, .body = {}}, deadline));
             auto outlet = http_outlet(model_, document);
             if (!outlet || outlet->device_identifier != known.outlet.device_identifier) {
-                return fail(ErrorKind::protocol, "the device answered about another outlet");
+                return fail(ErrorKind::protocol, "the device returned data for another outlet");
             }
             if (!known.outlet.ambiguous) {
                 known.outlet.reading = std::move(outlet->reading);

@@ -18,7 +18,7 @@ constexpr std::size_t longest_list = 1024;
 Result<json> parse(std::string_view text) {
     auto document = json::parse(text, nullptr, false);
     if (document.is_discarded()) {
-        return fail(ErrorKind::protocol, "the device's answer is no JSON");
+        return fail(ErrorKind::protocol, "the device's response is not JSON");
     }
     return document;
 }
@@ -60,7 +60,7 @@ OutletReading read_check(const HttpCheck& check, const json& outlet, const Outle
         return check.optional
                    ? so_far
                    : OutletReading{OutletState::unknown,
-                                   fmt::format("the device does not tell its {}", check.name)};
+                                   fmt::format("the device does not report its {}", check.name)};
     }
     const auto found = check.values.find(*value);
     if (found == check.values.end()) {
@@ -75,12 +75,13 @@ OutletReading read_check(const HttpCheck& check, const json& outlet, const Outle
 OutletReading read_state(const HttpModel& model, const json& outlet) {
     const auto value = text_of(look(outlet, model.status));
     if (!value) {
-        return {OutletState::unknown, "the device does not tell its state"};
+        return {OutletState::unknown, "the device does not report its state"};
     }
     const auto found = model.status_values.find(*value);
     if (found == model.status_values.end()) {
-        return {OutletState::unknown,
-                fmt::format("the device reports {}, which is no known state", printable(*value))};
+        return {
+            OutletState::unknown,
+            fmt::format("the device reports {}, which is not a known state", printable(*value))};
     }
     OutletReading reading{found->second, {}};
     if (reading.state == OutletState::on || reading.state == OutletState::off) {
@@ -112,7 +113,7 @@ Result<HttpOutlet> outlet_of(const HttpModel& model, const json& document, std::
         const auto text = text_of(look(document, model.identifier));
         if (!text || !is_identifier(*text)) {
             return fail(ErrorKind::protocol,
-                        "the device shows an outlet without a usable identifier");
+                        "the device reports an outlet without a usable identifier");
         }
         found.device_identifier = *text;
     }
@@ -154,8 +155,8 @@ Result<std::vector<HttpOutlet>> http_outlets(const HttpModel& model, std::string
     const json* list = look(document, model.outlets);
     if (list == nullptr || !(list->is_array() || list->is_object()) ||
         list->size() > longest_list) {
-        return fail(ErrorKind::protocol, "the device shows no list of outlets: is it a PDU of "
-                                         "this family?");
+        return fail(ErrorKind::protocol,
+                    "the device returned no list of outlets: check that the model matches the PDU");
     }
     std::vector<HttpOutlet> outlets;
     std::size_t position = 0;
@@ -170,7 +171,7 @@ Result<std::vector<HttpOutlet>> http_outlets(const HttpModel& model, std::string
     tell_apart(outlets, std::vector<std::string>(outlets.size()));
     if (outlets.empty()) {
         return fail(ErrorKind::protocol,
-                    "the device shows no outlets: is it a PDU of this family?");
+                    "the device reports no outlets: check that the model matches the PDU");
     }
     return outlets;
 }
@@ -205,7 +206,7 @@ void tell_apart(std::vector<HttpOutlet>& outlets, const std::vector<std::string>
     for (HttpOutlet& outlet : outlets) {
         outlet.ambiguous = seen[outlet.outlet.identifier] > 1;
         if (outlet.ambiguous) {
-            outlet.reading = {OutletState::unknown, "the device shows it twice"};
+            outlet.reading = {OutletState::unknown, "the device reports it twice"};
         }
     }
 }
@@ -215,7 +216,7 @@ Result<std::vector<std::string>> http_links(std::string_view step, std::string_v
     const bool each = step.ends_with("/*");
     const json* found = look(document, std::string(step.substr(0, step.size() - (each ? 2 : 0))));
     if (found == nullptr || (each && !found->is_array()) || found->size() > longest_list) {
-        return fail(ErrorKind::protocol, fmt::format("the device's answer has no {}", step));
+        return fail(ErrorKind::protocol, fmt::format("the device's response has no {}", step));
     }
     std::vector<std::string> links;
     const auto add = [&](const json& item) {
@@ -228,7 +229,8 @@ Result<std::vector<std::string>> http_links(std::string_view step, std::string_v
     };
     const bool fine = each ? std::all_of(found->begin(), found->end(), add) : add(*found);
     if (!fine) {
-        return fail(ErrorKind::protocol, "the device's answer links to no path of its own");
+        return fail(ErrorKind::protocol,
+                    "the device's response does not link to a path on the same device");
     }
     return links;
 }
@@ -247,8 +249,7 @@ Result<http::Request> http_command(const HttpModel& model, const HttpOutlet& out
     const auto found = model.commands.find(command);
     if (found == model.commands.end()) {
         return fail(ErrorKind::invalid_config,
-                    fmt::format("this family has no {} command that could be proven: leave out "
-                                "method=cycle",
+                    fmt::format("this PDU family has no verifiable {} command: remove method=cycle",
                                 to_string(command)));
     }
     http::Request request = found->second.request;
@@ -256,7 +257,7 @@ Result<http::Request> http_command(const HttpModel& model, const HttpOutlet& out
         const auto path = outlet.paths.find(command);
         if (path == outlet.paths.end()) {
             return fail(ErrorKind::protocol,
-                        fmt::format("the device does not say how to switch outlet {}",
+                        fmt::format("the device provides no action for switching outlet {}",
                                     printable(outlet.outlet.identifier)));
         }
         request.path = path->second;
@@ -266,7 +267,7 @@ Result<http::Request> http_command(const HttpModel& model, const HttpOutlet& out
 
 Result<http::Request> http_no_operation(const HttpModel& model, const HttpOutlet& outlet) {
     if (!model.no_operation) {
-        return fail(ErrorKind::invalid_config, "this family has no command that switches nothing");
+        return fail(ErrorKind::invalid_config, "this PDU family has no no-op command");
     }
     return addressed(model.no_operation->request, outlet);
 }

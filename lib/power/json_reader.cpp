@@ -23,7 +23,7 @@ JsonView JsonView::at(const char* key) const {
 }
 
 std::string JsonView::text() const {
-    require(value_->is_string(), "must be a text");
+    require(value_->is_string(), "must be a string");
     return value_->get<std::string>();
 }
 
@@ -32,7 +32,7 @@ std::string JsonView::text_or(const char* key, std::string_view fallback) const 
 }
 
 std::int64_t JsonView::number(std::int64_t low, std::int64_t high) const {
-    require(value_->is_number_integer(), "must be a whole number");
+    require(value_->is_number_integer(), "must be an integer");
     const auto number = value_->get<std::int64_t>();
     require(number >= low && number <= high, fmt::format("must be between {} and {}", low, high));
     return number;
@@ -52,8 +52,9 @@ void JsonView::only(std::initializer_list<const char*> known) const {
     each_member([&](const std::string& key, const JsonView& member) {
         if (std::find(names.begin(), names.end(), key) == names.end()) {
             const std::string near = nearest(key, names);
-            member.refuse(near.empty() ? "is not a known key"
-                                       : fmt::format("is not a known key; \"{}\" is", near));
+            member.refuse(near.empty()
+                              ? "is not a known key"
+                              : fmt::format("is not a known key; did you mean \"{}\"?", near));
         }
     });
 }

@@ -35,13 +35,13 @@ void read_place(const JsonView& view, IdentifierPart& part) {
         part.column = pattern_of(view.at("column"));
     }
     if (view.has("index")) {
-        view.require(!part.column, "a part has either a column or an index");
+        view.require(!part.column, "a part must have either a column or an index");
         part.index = static_cast<std::size_t>(view.at("index").number(0, 9));
     }
     if (view.has("texts")) {
-        view.require(part.column.has_value(), "texts need a column");
+        view.require(part.column.has_value(), "texts requires a column");
         view.at("texts").each_element([&](const JsonView& text) {
-            text.require(text.text().find("{n}") != std::string::npos, "must have {n}");
+            text.require(text.text().find("{n}") != std::string::npos, "must contain {n}");
             part.texts.push_back(text.text());
         });
     }
@@ -94,7 +94,7 @@ Check check_of(const JsonView& view) {
 
 Guard guard_of(const JsonView& view) {
     view.only({"name", "oid", "contains", "lacks"});
-    view.require(view.has("contains") != view.has("lacks"), "must say contains or lacks");
+    view.require(view.has("contains") != view.has("lacks"), "must specify contains or lacks");
     const bool wanted = view.has("contains");
     return {.name = view.at("name").text(),
             .object = view.at("oid").take(Oid::parse(view.at("oid").text())),
@@ -131,11 +131,11 @@ void read_commands(const JsonView& view, SnmpModel& model) {
 
 void read_identifier(const JsonView& view, SnmpModel& model) {
     view.each_element([&](const JsonView& part) { model.identifier.push_back(part_of(part)); });
-    view.require(!model.identifier.empty(), "names no part");
+    view.require(!model.identifier.empty(), "does not refer to a part");
     const bool columns = model.rows_from_columns();
     for (const IdentifierPart& part : model.identifier) {
         view.require((part.column || part.index) == columns,
-                     "either all parts have a column, or none has");
+                     "either all parts or no parts must have a column");
         view.require(!part.optional || &part == &model.identifier.front(),
                      "only the first part can be optional");
     }
@@ -289,7 +289,7 @@ std::vector<Model> models_of(nlohmann::json document) {
     std::vector<Model> models;
     whole.at("products").each_member([&](const std::string& name, const JsonView& product) {
         const std::string number = product.at("product").text();
-        product.require(number.find('{') == std::string::npos, "product must be numbers");
+        product.require(number.find('{') == std::string::npos, "product must be numeric");
         nlohmann::json one = document;
         one.erase("products");
         one.merge_patch(product.raw());

@@ -19,8 +19,8 @@ Result<std::vector<Model>> models_in(const std::filesystem::path& file, std::str
     }
     if (models->size() == 1 && models->front().name != file.stem()) {
         return fail(ErrorKind::invalid_config,
-                    fmt::format("{}: a model's file has its name, {}.json", file.string(),
-                                printable(models->front().name)));
+                    fmt::format("{}: the file must be named after its model, {}.json",
+                                file.string(), printable(models->front().name)));
     }
     for (Model& model : *models) {
         model.family = file.stem();
@@ -114,7 +114,7 @@ Result<Model> load_model(const std::filesystem::path& folder, std::string_view n
             names.push_back(model.name);
         }
     }
-    return fail(ErrorKind::invalid_config, fmt::format("model \"{}\" is not known; known are: {}",
+    return fail(ErrorKind::invalid_config, fmt::format("unknown model \"{}\"; available models: {}",
                                                        printable(name), join(names, ", ")));
 }
 

@@ -125,7 +125,7 @@ Status append(netsnmp_pdu& pdu, const VarBind& binding) {
     const auto add = [&](int type, const void* data, std::size_t size) -> Status {
         if (library().add_variable(&pdu, name.data(), name.size(), static_cast<u_char>(type), data,
                                    size) == nullptr) {
-            return fail(ErrorKind::internal, "an SNMP message could not be built");
+            return fail(ErrorKind::internal, "cannot build the SNMP message");
         }
         return {};
     };
@@ -178,7 +178,7 @@ Result<std::vector<u_char>> key_of(const Keys& keys, const std::string& password
                                reinterpret_cast<const u_char*>(password.data()), password.size(),
                                key.data(), &length) != SNMPERR_SUCCESS) {
         return fail(ErrorKind::internal,
-                    fmt::format("no key could be made of the {} password", what));
+                    fmt::format("cannot derive a key from the {} password", what));
     }
     return std::vector<u_char>(key.begin(), key.begin() + static_cast<std::ptrdiff_t>(length));
 }
@@ -194,8 +194,8 @@ Result<Keys> make_keys(const SnmpV3User& user) {
     keys.auth_protocol = auth < 0 ? nullptr : library().auth_oid(auth, &keys.auth_protocol_length);
     if (keys.auth_protocol == nullptr) {
         return fail(ErrorKind::invalid_config,
-                    fmt::format("authentication protocol \"{}\" is not known; take MD5, SHA, "
-                                "SHA-224, SHA-256, SHA-384 or SHA-512",
+                    fmt::format("unknown authentication protocol \"{}\"; use MD5, SHA, SHA-224, "
+                                "SHA-256, SHA-384 or SHA-512",
                                 printable(user.auth_protocol)));
     }
     auto auth_key = TRY(key_of(keys, user.auth_password, "authentication"));
@@ -207,8 +207,7 @@ Result<Keys> make_keys(const SnmpV3User& user) {
     keys.priv_protocol = priv < 0 ? nullptr : library().priv_oid(priv, &keys.priv_protocol_length);
     if (keys.priv_protocol == nullptr) {
         return fail(ErrorKind::invalid_config,
-                    fmt::format("privacy protocol \"{}\" is not known; take DES, AES, AES-192 or "
-                                "AES-256",
+                    fmt::format("unknown privacy protocol \"{}\"; use DES, AES, AES-192 or AES-256",
                                 printable(user.priv_protocol)));
     }
     auto priv_key = TRY(key_of(keys, user.priv_password, "privacy"));

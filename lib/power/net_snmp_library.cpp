@@ -9,9 +9,8 @@ namespace {
 Result<Library> find_all() {
     OpenedLibrary library({TWINSITE_NETSNMP});
     if (!library.installed()) {
-        return fail(ErrorKind::not_installed,
-                    "PDUs that speak SNMP need net-snmp's library " TWINSITE_NETSNMP
-                    ": install its package (libsnmp40 on Debian 12)");
+        return fail(ErrorKind::not_installed, "SNMP requires the net-snmp library " TWINSITE_NETSNMP
+                                              ": install its package (libsnmp40 on Debian 12)");
     }
     Library found;
     library.find(found.free_enginetime, "free_enginetime")
@@ -42,7 +41,7 @@ Result<Library> find_all() {
         .find(found.priv_type, "usm_lookup_priv_type")
         .find(found.last_error, "snmp_errno");
     if (!library.complete()) {
-        return fail(ErrorKind::not_installed, TWINSITE_NETSNMP " lacks functions");
+        return fail(ErrorKind::not_installed, TWINSITE_NETSNMP " lacks required functions");
     }
     return found;
 }

@@ -209,7 +209,7 @@ Error session_error(int number, const std::string& device) {
     const std::string text = library().api_error(number);
     switch (number) {
     case SNMPERR_TIMEOUT:
-        return {ErrorKind::unreachable, fmt::format("no answer from {}", device)};
+        return {ErrorKind::unreachable, fmt::format("no response from {}", device)};
     case SNMPERR_AUTHENTICATION_FAILURE:
     case SNMPERR_UNKNOWN_USER_NAME:
     case SNMPERR_UNSUPPORTED_SEC_LEVEL:
@@ -222,14 +222,15 @@ Error session_error(int number, const std::string& device) {
     case SNMPERR_BAD_SENDTO:
     case SNMPERR_NO_SOCKET:
         return {ErrorKind::unreachable,
-                fmt::format("nothing can be sent to {}: {}", device, std::strerror(errno))};
+                fmt::format("cannot send to {}: {}", device, std::strerror(errno))};
     default:
-        return {ErrorKind::protocol, fmt::format("SNMP with {} failed: {}", device, text)};
+        return {ErrorKind::protocol,
+                fmt::format("the SNMP request to {} failed: {}", device, text)};
     }
 }
 
 Error set_error(long status, const VarBind& binding) {
-    const std::string what = fmt::format("the device answered {} to {} = {}", status_name(status),
+    const std::string what = fmt::format("the device returned {} for {} = {}", status_name(status),
                                          binding.oid.text(), to_text(binding.value));
     switch (status) {
     case SNMP_ERR_NOSUCHNAME:

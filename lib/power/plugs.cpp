@@ -32,7 +32,7 @@ Result<std::optional<std::string>> by_name(std::span<const Outlet> outlets, std:
     }
     if (found.size() > 1) {
         return fail(ErrorKind::conflict,
-                    fmt::format("outlets {} are all named \"{}\": give their numbers",
+                    fmt::format("outlets {} are all named \"{}\": specify them by number",
                                 join(found, ", "), printable(name)));
     }
     return found.empty() ? std::optional<std::string>{} : std::optional(found.front());
@@ -83,7 +83,7 @@ Result<std::string> single(const PowerDevice& device, std::span<const Outlet> ou
     if (!named) {
         const auto units = of_units(outlets, plug);
         if (!units.empty()) {
-            return fail(ErrorKind::conflict, fmt::format("outlet \"{}\" can be {}: say which",
+            return fail(ErrorKind::conflict, fmt::format("outlet \"{}\" is ambiguous: specify {}",
                                                          printable(plug), join(units, " or ")));
         }
         return fail(ErrorKind::not_found,
@@ -98,7 +98,7 @@ Result<std::vector<std::string>> resolve_plugs(PowerDevice& device, std::string_
                                                std::string_view separators,
                                                const Deadline& deadline) {
     if (trim(plugs).empty()) {
-        return fail(ErrorKind::invalid_config, "no outlet is given: set plug");
+        return fail(ErrorKind::invalid_config, "no outlet is specified: set plug");
     }
     if (auto identifier = device.canonical(plugs)) {
         return std::vector{*identifier};
@@ -118,7 +118,7 @@ Result<std::vector<std::string>> resolve_plugs(PowerDevice& device, std::string_
         add_once(identifiers, std::move(identifier));
     }
     if (identifiers.empty()) {
-        return fail(ErrorKind::invalid_config, "no outlet is given: set plug");
+        return fail(ErrorKind::invalid_config, "no outlet is specified: set plug");
     }
     return identifiers;
 }

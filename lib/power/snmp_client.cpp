@@ -200,7 +200,7 @@ private:
             return false;
         }
         return fail(ErrorKind::protocol,
-                    fmt::format("{} answered {} to a question", session_.device(),
+                    fmt::format("{} returned {} for a request", session_.device(),
                                 net_snmp::status_name(answer.errstat)));
     }
 
@@ -244,7 +244,7 @@ private:
         }
         return complete ? Status{}
                         : fail(ErrorKind::protocol,
-                               fmt::format("{} answered about other objects than it was asked for",
+                               fmt::format("{} returned objects that were not requested",
                                            session_.device()));
     }
 
@@ -271,7 +271,7 @@ Result<std::string> peer_name(const SnmpTarget& target) {
     std::array<char, NI_MAXHOST> host{};
     if (::getnameinfo(found->ai_addr, found->ai_addrlen, host.data(), host.size(), nullptr, 0,
                       NI_NUMERICHOST) != 0) {
-        return fail(ErrorKind::internal, "an address has no numbers");
+        return fail(ErrorKind::internal, "cannot convert the address to numeric form");
     }
     return found->ai_family == AF_INET6 ? fmt::format("udp6:[{}]:{}", host.data(), target.port)
                                         : fmt::format("udp:{}:{}", host.data(), target.port);

@@ -88,10 +88,10 @@ public:
                    const Deadline& deadline) override {
         const auto found = model_.commands.find(command);
         if (found == model_.commands.end()) {
-            return fail(ErrorKind::invalid_config,
-                        fmt::format("this family has no {} command that could be proven: leave out "
-                                    "method=cycle",
-                                    to_string(command)));
+            return fail(
+                ErrorKind::invalid_config,
+                fmt::format("this PDU family has no verifiable {} command: remove method=cycle",
+                            to_string(command)));
         }
         return send(identifier, found->second, deadline);
     }
@@ -143,7 +143,7 @@ private:
             } else if (reading.state == OutletState::off && told_.contains(answers[i].oid)) {
                 reading.state = OutletState::unknown;
                 reading.detail =
-                    fmt::format("the device no longer tells its {}", model_.checks[i - 1].name);
+                    fmt::format("the device no longer reports its {}", model_.checks[i - 1].name);
             }
         }
         return reading;
@@ -161,7 +161,7 @@ private:
         auto outlets = outlets_of(model_, bindings);
         if (outlets.empty()) {
             return fail(ErrorKind::protocol,
-                        "the device shows no outlets: it is no switched PDU of this family");
+                        "the device reports no outlets: it is not a switched PDU of this family");
         }
         rows_ = std::move(outlets);
         named_ = named;
@@ -230,8 +230,9 @@ private:
     }
 
     [[nodiscard]] std::string why_no_row(const std::string& identifier) const {
-        return listed(identifier) == nullptr ? "the device has no such outlet"
-                                             : "two rows of the device say that they are it";
+        return listed(identifier) == nullptr
+                   ? "the device has no such outlet"
+                   : "two rows of the device's table have this outlet number";
     }
 
     /// SNMP version 1 costs a question for each absent object: a column that the device lacks is
@@ -337,7 +338,7 @@ public:
             }
             if (answer.oid <= probes[i] || ++count_ > longest_column) {
                 return fail(ErrorKind::protocol,
-                            fmt::format("the table at {} has no end", base_.text()));
+                            fmt::format("the table at {} is too long", base_.text()));
             }
             at_ = std::max(at_, answer.oid);
             rows.insert_or_assign(answer.oid, answer);

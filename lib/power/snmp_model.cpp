@@ -162,7 +162,7 @@ OutletReading decode_status(const SnmpModel& model, const SnmpValue& value) {
     const auto found = key ? model.status_values.find(*key) : model.status_values.end();
     if (found == model.status_values.end()) {
         return {OutletState::unknown,
-                fmt::format("the device reports {}, which is no known state", to_text(value))};
+                fmt::format("the device reports {}, which is not a known state", to_text(value))};
     }
     const bool plain = found->second == OutletState::on || found->second == OutletState::off;
     const std::string says = fmt::format("the device reports state {}", *key);
@@ -201,7 +201,7 @@ OutletReading decode_check(const Check& check, const SnmpValue& value, OutletSta
         return check.optional
                    ? nothing
                    : OutletReading{OutletState::unknown,
-                                   fmt::format("the device does not tell its {}", check.name)};
+                                   fmt::format("the device does not report its {}", check.name)};
     }
     const auto key = check.bit ? bit_of(value, *check.bit) : key_of(value);
     auto found = key ? check.values.find(*key) : check.values.end();
@@ -334,16 +334,17 @@ Status check_guards(const SnmpModel& model, std::span<const VarBind> answers) {
                                ? std::get_if<std::string>(&answers[i].value)
                                : nullptr;
         if (text == nullptr) {
-            return fail(ErrorKind::invalid_config,
-                        fmt::format("the device does not tell its {}, which says what its tables "
-                                    "mean",
-                                    guard.name));
+            return fail(
+                ErrorKind::invalid_config,
+                fmt::format(
+                    "the device does not report its {}, which is needed to interpret its tables",
+                    guard.name));
         }
         if ((text->find(guard.text) != std::string::npos) != guard.wanted) {
-            return fail(ErrorKind::invalid_config,
-                        fmt::format("its {} is {}: the device is of another family; set model to "
-                                    "auto",
-                                    guard.name, to_text(answers[i].value)));
+            return fail(
+                ErrorKind::invalid_config,
+                fmt::format("its {} is {}: the device belongs to another family; set model to auto",
+                            guard.name, to_text(answers[i].value)));
         }
     }
     return {};
@@ -392,7 +393,7 @@ std::vector<const Model*> candidates(std::span<const Model> models, const Oid& s
 
 OutletReading decode(const SnmpModel& model, std::span<const VarBind> answers) {
     if (answers.size() != model.checks.size() + 1) {
-        return {OutletState::unknown, "the device's answer is not complete"};
+        return {OutletState::unknown, "the device's response is incomplete"};
     }
     OutletReading worst = decode_status(model, answers[0].value);
     for (std::size_t i = 0; i < model.checks.size(); ++i) {

@@ -44,8 +44,9 @@ bool quotable(std::string_view text) {
 Status add_user(const SnmpV3User& user) {
     TRY(net_snmp::make_keys(user));
     if (!quotable(user.name) || !quotable(user.auth_password) || !quotable(user.priv_password)) {
-        return fail(ErrorKind::invalid_config,
-                    "quotes and backslashes in a simulated user's name or passwords");
+        return fail(
+            ErrorKind::invalid_config,
+            "the name and passwords of a simulated user must not contain quotes or backslashes");
     }
     std::string line = fmt::format("\"{}\"", user.name);
     if (user.level != SecurityLevel::no_auth_no_priv) {
@@ -74,10 +75,10 @@ public:
             fmt::format("udp{}:{}", options_.address.starts_with('[') ? "6" : "", options_.address)
                 .c_str());
         if (transport == nullptr) {
-            return fail(ErrorKind::conflict,
-                        fmt::format("{} cannot be listened on: it is taken or not an address of "
-                                    "this host",
-                                    options_.address));
+            return fail(
+                ErrorKind::conflict,
+                fmt::format("cannot listen on {}: it is in use or not an address of this host",
+                            options_.address));
         }
         netsnmp_session wanted{};
         snmp_sess_init(&wanted);
@@ -91,7 +92,7 @@ public:
         wanted.isAuthoritative = SNMP_SESS_UNKNOWNAUTH;
         session_.reset(snmp_sess_add(&wanted, transport, nullptr, nullptr));
         if (!session_) {
-            return fail(ErrorKind::internal, "an SNMP session could not be made");
+            return fail(ErrorKind::internal, "cannot create an SNMP session");
         }
         return {};
     }

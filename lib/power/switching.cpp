@@ -62,7 +62,7 @@ public:
             return fail(*first); // the family cannot do it
         }
         return wait().map_error([](const Error& error) {
-            return error.in("the device was told to cycle, and off was not seen");
+            return error.in("a power cycle was requested, but the off state was not observed");
         });
     }
 
@@ -243,10 +243,10 @@ private:
 
     [[nodiscard]] Error error() const {
         if (readings_.size() != identifiers_.size() || read_ < first_commanded_) {
-            Error error = last_error_.value_or(Error{ErrorKind::unreachable, "no answer"});
-            error.message += is_slow_ ? "; it takes seconds to answer: raise power_timeout" : "";
+            Error error = last_error_.value_or(Error{ErrorKind::unreachable, "no response"});
+            error.message += is_slow_ ? "; the device responds slowly: raise power_timeout" : "";
             const std::vector<std::string> all(identifiers_.begin(), identifiers_.end());
-            return error.in(fmt::format("{} commanded {}, and nothing is known since",
+            return error.in(fmt::format("{} commanded {}, but the result is unknown",
                                         all.size() == 1
                                             ? fmt::format("outlet {} was", all.front())
                                             : fmt::format("outlets {} were", join(all, ", ")),
@@ -265,9 +265,11 @@ private:
             }
         }
         if (text.empty()) {
-            text = too_late_     ? "the outlets are, but not for long enough: raise power_timeout"
-                   : last_error_ ? "the outlets were so for a moment"
-                                 : "the outlets did not stay so";
+            text =
+                too_late_
+                    ? "the outlets reached that state too late to confirm it: raise power_timeout"
+                : last_error_ ? "the outlets were seen in that state only briefly"
+                              : "the outlets did not stay in that state";
         } else if (!switched.empty()) {
             text += fmt::format("; {} is {}", switched, to_string(wanted_));
         }

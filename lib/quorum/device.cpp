@@ -74,7 +74,7 @@ public:
         code = code == CS_OK ? library_.fd_get(handle_, &descriptor_) : code;
         code = code == CS_OK ? library_.trackstart(handle_, 0, CS_TRACK_CURRENT | CS_TRACK_CHANGES)
                              : code;
-        return code == CS_OK ? look() : refused("does not answer", code);
+        return code == CS_OK ? look() : refused("is not responding", code);
     }
 
     [[nodiscard]] int descriptor() const override { return descriptor_; }
@@ -104,7 +104,8 @@ public:
             library_.trackstart(handle_, 0, CS_TRACK_CURRENT);
         }
         const cs_error_t code = library_.dispatch(handle_, CS_DISPATCH_ALL);
-        return code == CS_OK || code == CS_ERR_TRY_AGAIN ? Status{} : refused("has gone", code);
+        return code == CS_OK || code == CS_ERR_TRY_AGAIN ? Status{}
+                                                         : refused("has disconnected", code);
     }
 
     Status attach() override {
@@ -113,7 +114,7 @@ public:
             code = library_.master_wins(handle_, device_name, 1);
         }
         attached_ = code == CS_OK;
-        return attached_ ? Status{} : refused("takes no quorum device", code);
+        return attached_ ? Status{} : refused("rejected the quorum device", code);
     }
 
     Status vote(bool yes) override {
@@ -122,7 +123,7 @@ public:
         // The membership has changed meanwhile: the next look brings the new one.
         return code == CS_OK || code == CS_ERR_MESSAGE_ERROR || code == CS_ERR_TRY_AGAIN
                    ? Status{}
-                   : refused("takes no vote", code);
+                   : refused("rejected the vote", code);
     }
 
 private:
@@ -165,7 +166,7 @@ private:
 Result<std::unique_ptr<Device>> open_device() {
     const auto library = VotingLibrary::load();
     if (!library) {
-        return fail(ErrorKind::not_installed, "Corosync's libvotequorum is not there");
+        return fail(ErrorKind::not_installed, "Corosync's libvotequorum is not installed");
     }
     auto device = std::make_unique<VotequorumDevice>(*library);
     TRY(device->open());

@@ -56,7 +56,7 @@ std::string line_of(std::int64_t since, const Ring& ring) {
 }
 
 Result<Ring> ring_of(const std::vector<std::string>& words) {
-    const Error damaged{ErrorKind::protocol, "the record of memberships is damaged"};
+    const Error damaged{ErrorKind::protocol, "the membership history is damaged"};
     Ring ring;
     std::array<std::int64_t, 5> numbers{};
     for (std::size_t i = 0; i < numbers.size(); ++i) {
@@ -194,7 +194,7 @@ std::string History::text(std::size_t limit) const {
 }
 
 Result<History> History::parse(std::string_view text) {
-    const Error damaged{ErrorKind::protocol, "the record of memberships is damaged"};
+    const Error damaged{ErrorKind::protocol, "the membership history is damaged"};
     const auto all = lines(text);
     const auto heading = split(all.empty() ? "" : all[0]);
     if (heading.size() < 2 || heading[0] != history_keyword) {

@@ -152,7 +152,7 @@ public:
     }
 
     Result<std::vector<Ring>> next() {
-        const Error silent{ErrorKind::unreachable, "corosync's quorum service does not answer"};
+        const Error silent{ErrorKind::unreachable, "corosync's quorum service is not responding"};
         const cs_error_t code = library()->dispatch(handle_, CS_DISPATCH_ALL);
         if (code != CS_OK && code != CS_ERR_TRY_AGAIN) {
             return fail(silent);
@@ -225,11 +225,12 @@ Members::~Members() = default;
 
 Result<Members> Members::open() {
     if (!library()) {
-        return fail(ErrorKind::not_installed, "Corosync's libvotequorum or libquorum is not there");
+        return fail(ErrorKind::not_installed,
+                    "Corosync's libvotequorum or libquorum is not installed");
     }
     auto connection = std::make_unique<Connection>();
     if (!connection->open()) {
-        return fail(ErrorKind::unreachable, "corosync's quorum service does not answer");
+        return fail(ErrorKind::unreachable, "corosync's quorum service is not responding");
     }
     return Members(std::move(connection));
 }

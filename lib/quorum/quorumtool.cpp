@@ -61,7 +61,8 @@ Result<Ring> parse_quorumtool(std::string_view text) {
         }
     }
     if (!flags || ring.expected == 0 || ring.members.empty()) {
-        return fail(ErrorKind::protocol, "corosync-quorumtool names no votes or no members");
+        return fail(ErrorKind::protocol,
+                    "the output of corosync-quorumtool lists no votes or no members");
     }
     return ring;
 }

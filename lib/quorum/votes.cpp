@@ -36,7 +36,7 @@ public:
 
     [[nodiscard]] Result<cmap_handle_t> handle() const {
         if (opened_ != CS_OK) {
-            return fail(corosync_error(opened_, "corosync's configuration map does not answer"));
+            return fail(corosync_error(opened_, "corosync's configuration map is unavailable"));
         }
         return handle_;
     }
@@ -67,7 +67,7 @@ Result<std::uint32_t> own_node_id(cmap_handle_t map) {
     std::uint32_t id = 0;
     if (const cs_error_t code = cmap_get_uint32(map, "runtime.votequorum.this_node_id", &id);
         code != CS_OK) {
-        return fail(corosync_error(code, "corosync does not know its own node id"));
+        return fail(corosync_error(code, "cannot read the local node ID from corosync"));
     }
     return id;
 }
@@ -148,7 +148,7 @@ std::vector<site::Voter> read_voters(cmap_handle_t map, votequorum_handle_t hand
 Result<site::Quorum> read_quorum() {
     votequorum_handle_t handle = 0;
     if (const cs_error_t code = votequorum_initialize(&handle, nullptr); code != CS_OK) {
-        return fail(corosync_error(code, "corosync's quorum service does not answer"));
+        return fail(corosync_error(code, "corosync's quorum service is not responding"));
     }
     const ScopeExit close([&] { votequorum_finalize(handle); });
     votequorum_info info{};
@@ -156,7 +156,7 @@ Result<site::Quorum> read_quorum() {
     const auto map = TRY(configuration.handle());
     const auto own_id = TRY(own_node_id(map));
     if (const cs_error_t code = votequorum_getinfo(handle, own_id, &info); code != CS_OK) {
-        return fail(corosync_error(code, "corosync's quorum service does not answer"));
+        return fail(corosync_error(code, "corosync's quorum service is not responding"));
     }
     site::Quorum quorum;
     quorum.quorate = (info.flags & VOTEQUORUM_INFO_QUORATE) != 0;
@@ -179,15 +179,16 @@ Status expect_votes(unsigned votes) {
     // (votequorum.c, votequorum_refresh_config).
     if (const cs_error_t code = cmap_set_uint8(map, "quorum.cancel_wait_for_all", 1);
         code != CS_OK) {
-        return fail(corosync_error(code, "waiting for all nodes was not cancelled"));
+        return fail(corosync_error(code, "cannot cancel wait_for_all"));
     }
     votequorum_handle_t handle = 0;
     if (const cs_error_t code = votequorum_initialize(&handle, nullptr); code != CS_OK) {
-        return fail(corosync_error(code, "corosync's quorum service does not answer"));
+        return fail(corosync_error(code, "corosync's quorum service is not responding"));
     }
     const ScopeExit close([&] { votequorum_finalize(handle); });
     if (const cs_error_t code = votequorum_setexpected(handle, votes); code != CS_OK) {
-        return fail(corosync_error(code, fmt::format("{} expected votes were refused", votes)));
+        return fail(
+            corosync_error(code, fmt::format("cannot set the expected votes to {}", votes)));
     }
     return {};
 }

@@ -17,9 +17,9 @@ constexpr std::uint16_t usual_port = 2379;
 /// "http[s]://HOST[:PORT]", an IPv6 address in brackets.
 Result<http::Target> target_of(const std::string& url, const Access& access) {
     const auto wrong = [&] {
-        return fail(
-            ErrorKind::invalid_config,
-            fmt::format("\"{}\" is no URL of a witness, as https://HOST:2379", printable(url)));
+        return fail(ErrorKind::invalid_config,
+                    fmt::format("\"{}\" is not a valid witness URL; expected https://HOST:2379",
+                                printable(url)));
     };
     const bool tls = url.starts_with("https://");
     if (!tls && !url.starts_with("http://")) {
@@ -47,7 +47,8 @@ Result<http::Target> target_of(const std::string& url, const Access& access) {
                         .certificate_file = access.certificate_file,
                         .key_file = access.key_file,
                         .timeout = access.timeout,
-                        .untrusted_advice = ": witness.ca_file has to be its authority",
+                        .untrusted_advice =
+                            ": set witness.ca_file to the CA certificate of the witness",
                         .refusal = &read_refusal};
 }
 
@@ -67,7 +68,8 @@ public:
             const auto granted = TRY(ask("/v3/lease/grant", grant_body(life), deadline));
             lease_ = TRY(read_lease(granted));
         }
-        return lease_ != 0 ? Status{} : fail(ErrorKind::protocol, "the witness gives no lease");
+        return lease_ != 0 ? Status{}
+                           : fail(ErrorKind::protocol, "the witness did not grant a lease");
     }
 
     Result<Answer> commit(const arbiter::Transaction& transaction,
@@ -129,7 +131,7 @@ Result<std::unique_ptr<Witness>> open(const Access& access, Clock& clock) {
         members.push_back(std::move(client));
     }
     if (members.empty()) {
-        return fail(ErrorKind::invalid_config, "no URL of a witness is given");
+        return fail(ErrorKind::invalid_config, "no witness URL is configured");
     }
     return std::make_unique<Etcd>(std::move(members), fmt::format("twinsite/{}/", access.cluster),
                                   clock);

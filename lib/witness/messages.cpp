@@ -52,7 +52,7 @@ json everything_below(std::string_view prefix) {
 }
 
 tl::unexpected<Error> not_understood() {
-    return fail(ErrorKind::protocol, "the witness's answer is not etcd's");
+    return fail(ErrorKind::protocol, "the witness did not return a valid etcd response");
 }
 
 } // namespace

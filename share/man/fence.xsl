@@ -19,8 +19,8 @@
       <xsl:with-param name="text" select="longdesc"/>
     </xsl:call-template>
     <xsl:text>.SH OPTIONS
-In parentheses: the name as a parameter of the cluster, and on standard input.
-An agent that is called without options reads them from there, one NAME=VALUE in each line.
+The name in parentheses is used in the cluster configuration and on standard input.
+When called without options, the agent reads one NAME=VALUE pair per line from standard input.
 </xsl:text>
     <xsl:apply-templates select="parameters/parameter[not(@deprecated = 1)]"/>
   </xsl:template>

@@ -80,7 +80,7 @@ Result<PeerInCluster> parse_cluster_status(const std::string& text, const Cluste
     const auto document = xml::parse(text);
     const Element root = document ? xml::root_of(*document) : Element();
     if (!root.is("pacemaker-result") && !root.is("crm_mon")) {
-        return fail(ErrorKind::protocol, "crm_mon answered something that is no cluster status");
+        return fail(ErrorKind::protocol, "the output of crm_mon is not a cluster status");
     }
     PeerInCluster seen;
     bool fenced = true;

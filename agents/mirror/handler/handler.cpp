@@ -42,7 +42,8 @@ std::optional<FenceVerdict> without_asking(const Observation& local, const Handl
     }
     if (std::any_of(local.tiebreakers.begin(), local.tiebreakers.end(),
                     [&](const Peer& peer) { return peer.name == call.peer; })) {
-        return FenceVerdict{.answer = FenceAnswer::peer_is_stale, .reason = "the peer has no copy"};
+        return FenceVerdict{.answer = FenceAnswer::peer_is_stale,
+                            .reason = "the peer has no replica"};
     }
     return is_connected(pair_with(local, call.peer)) ? std::optional(connected_again())
                                                      : std::nullopt;
@@ -157,7 +158,7 @@ FenceVerdict Handler::ban_peer(const FenceVerdict& verdict, const PeerInCluster&
             .answer = FenceAnswer::failed, .ask_again = true, .reason = std::string(why)};
     };
     constexpr std::string_view unconfirmed =
-        "the peer's cluster does not confirm: it may be beyond a cut";
+        "the peer has not confirmed the ban: the network may be partitioned";
     const std::string key =
         has_several_peers(local_) ? ban_key(call_.resource, call_.peer) : call_.resource;
     const auto known_there = [&] {
@@ -192,7 +193,7 @@ FenceVerdict Handler::ban_peer(const FenceVerdict& verdict, const PeerInCluster&
     if (!after || *after != *ban) {
         return not_yet(unconfirmed);
     }
-    log::notice("{}: {} is kept from promotion", call_.resource, call_.peer);
+    log::notice("{}: {} is banned from promotion", call_.resource, call_.peer);
     return verdict;
 }
 
@@ -204,7 +205,8 @@ void Handler::note_acceptance(const std::string& value) {
     acceptance_ = value;
     remember([](Memory& memory) { memory.loss_accepted = true; });
     if (!loss_is_accepted(value, adapters_.now())) {
-        log::warning("{}: {} is \"{}\": no time within the last {} s, so no loss is accepted",
+        log::warning("{}: {} is \"{}\", which is not a time within the last {} s, so data loss is "
+                     "not accepted",
                      call_.resource, accept_loss_attribute(call_.resource), printable(value),
                      acceptance_lasts);
     }
@@ -221,7 +223,7 @@ FenceVerdict Handler::ask(const Deadline& deadline) {
     }
     if (arbitration_.in_charge()) {
         return has_several_peers(*local)
-                   ? FenceVerdict{.reason = "the witness cannot arbitrate between three copies"}
+                   ? FenceVerdict{.reason = "the witness cannot arbitrate between three replicas"}
                    : ask_witness(*local, deadline);
     }
     const auto read = read_record(adapters_.folders.run, call_.resource);
@@ -327,15 +329,16 @@ Status Handler::release_io(const Deadline& deadline) {
         return {}; // it goes on by itself
     }
     if (has_lost_more(local_, before)) {
-        return fail(ErrorKind::conflict, "another peer was lost meanwhile");
+        return fail(ErrorKind::conflict, "another peer was lost in the meantime");
     }
     const auto resumed = adapters_.mirror.resume_io(before, deadline);
     const auto after = adapters_.mirror.observe(deadline);
     if (!after || waits_for_fencing(*after)) {
         return fail(!resumed ? resumed.error()
-                    : !after ? after.error()
-                             : Error{ErrorKind::internal, "it stands still, though drbdsetup "
-                                                          "reported no error"});
+                    : !after
+                        ? after.error()
+                        : Error{ErrorKind::internal,
+                                "it is still suspended, although drbdsetup reported no error"});
     }
     return {};
 }
@@ -345,11 +348,11 @@ int Handler::review() {
     FenceVerdict verdict = ask(deadline);
     if (waits_for_fencing(local_) && proves(local_, verdict.answer)) {
         if (const auto released = release_io(deadline); released) {
-            log::notice("{}: I/O goes on: {}", call_.resource, verdict.reason);
+            log::notice("{}: I/O resumed: {}", call_.resource, verdict.reason);
         } else {
             verdict = {.answer = FenceAnswer::failed,
-                       .reason = fmt::format("{}, but I/O could not be released: {}",
-                                             verdict.reason, released.error().message)};
+                       .reason = fmt::format("{}, but I/O could not be resumed: {}", verdict.reason,
+                                             released.error().message)};
             log::error("{}: {}", call_.resource, verdict.reason);
         }
     }
@@ -358,7 +361,7 @@ int Handler::review() {
 }
 
 int Handler::fence_peer() {
-    note_word({.answer = FenceAnswer::failed, .reason = "the cluster is being asked"});
+    note_word({.answer = FenceAnswer::failed, .reason = "waiting for the cluster status"});
     const auto soon = Deadline::after(adapters_.clock, short_timeout);
     FenceVerdict verdict;
     poll_until(adapters_.clock, Deadline::after(adapters_.clock, long_timeout), look_again, [&] {
@@ -394,19 +397,20 @@ int Handler::run() {
         return split_brain();
     }
     if (call_.event == "initial-split-brain") {
-        log::warning("{}: both sides were promoted apart; DRBD looks for a side without changes",
+        log::warning("{}: both replicas were promoted while disconnected; DRBD is checking whether "
+                     "one is unchanged",
                      call_.resource);
         return 0;
     }
     if (call_.event == "pri-lost-after-sb") {
-        log::error("{}: this promoted side lost against its peer after a split brain",
+        log::error("{}: split brain recovery chose the peer over this promoted replica",
                    call_.resource);
         return 0;
     }
     if (call_.event == "out-of-sync") {
         return out_of_sync();
     }
-    log::error("{}: event \"{}\" is not known", call_.resource, printable(call_.event));
+    log::error("{}: unknown event \"{}\"", call_.resource, printable(call_.event));
     return 1;
 }
 

@@ -46,11 +46,10 @@ Result<HandlerCall> HandlerCall::from(std::span<const char* const> arguments) {
         } else if (!word.starts_with('-') && call.event.empty()) {
             call.event = word;
         } else {
-            return fail(
-                ErrorKind::invalid_config,
-                fmt::format(
-                    "what is \"{}\"? usage: drbd-handler [--mirror ID] EVENT, called by drbdadm",
-                    printable(word)));
+            return fail(ErrorKind::invalid_config,
+                        fmt::format("unexpected argument \"{}\"; usage: drbd-handler [--mirror ID] "
+                                    "EVENT (called by drbdadm)",
+                                    printable(word)));
         }
     }
     if (auto name = check_resource_name(call.resource); !name) {
@@ -60,7 +59,7 @@ Result<HandlerCall> HandlerCall::from(std::span<const char* const> arguments) {
         call.mirror = "mirror_" + call.resource;
     }
     if (!plain_name(call.mirror) || (!call.peer.empty() && !plain_name(call.peer))) {
-        return fail(ErrorKind::invalid_config, "the mirror's or the peer's name is no plain name");
+        return fail(ErrorKind::invalid_config, "the mirror name or peer name is invalid");
     }
     call.peer_node_id =
         static_cast<int>(parse_integer(environment("DRBD_PEER_NODE_ID"), 0, 31).value_or(-1));

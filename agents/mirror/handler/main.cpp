@@ -24,7 +24,7 @@ int main(int argc, char** argv) {
                                 [] { return static_cast<mirror::UnixTime>(std::time(nullptr)); }})
             .run();
     } catch (const std::exception& bug) {
-        log::error("a bug in drbd-handler: {}", bug.what());
+        log::error("internal error in drbd-handler: {}", bug.what());
         return 1;
     }
 }

@@ -50,7 +50,7 @@ int Handler::unfence(const std::string& node) {
     const auto lifted = lift_ban_when_whole(key, node, adapters_.mirror, adapters_.runner,
                                             adapters_.clock, deadline);
     if (!lifted) {
-        log::warning("{}: {} may still be kept from promotion: {}; the next monitor tries again",
+        log::warning("{}: {} may still be banned from promotion: {}; the next monitor will retry",
                      call_.resource, node, lifted.error().message);
         return 1;
     }
@@ -72,8 +72,8 @@ int Handler::split_brain() {
         }
     }
     remember([&](Memory& memory) { memory.split_brain = split; });
-    log::error("{}: SPLIT BRAIN: this side is {} and wrote {} KiB since the sides parted; decide "
-               "with twinsite resolve {}",
+    log::error("{}: SPLIT BRAIN: this replica is {} and has written {} KiB since the disconnect; "
+               "run twinsite resolve {}",
                call_.resource, to_string(split.role), split.out_of_sync_kib, call_.resource);
     const auto told = attrd::NodeAttribute(split_attribute(call_.resource), adapters_.runner)
                           .set(split_attribute_value(split), deadline);
@@ -90,7 +90,7 @@ int Handler::out_of_sync() {
         memory.verified = adapters_.now();
         memory.differing_kib = differing;
     });
-    log::error("{}: a verify run found {} KiB that differ", call_.resource, differing);
+    log::error("{}: online verification found {} KiB that differ", call_.resource, differing);
     return 0;
 }
 

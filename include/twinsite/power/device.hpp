@@ -46,7 +46,7 @@ public:
     /// not every device can do it.
     virtual Status command_together(std::span<const std::string> /*identifiers*/,
                                     OutletCommand /*command*/, const Deadline& /*deadline*/) {
-        return fail(ErrorKind::invalid_config, "outlets are commanded one after the other");
+        return fail(ErrorKind::invalid_config, "the device accepts only one outlet per command");
     }
     /// Shows that this user may command the outlet, without switching it. Error permission when he
     /// may not.

@@ -45,7 +45,7 @@ TEST(Actions, a_reboot_by_the_device_counts_when_its_outlets_were_seen_off) {
     const PduSimulation unseen("raritan-px1"); // shows no more than that it is cycling
     const auto run = unseen.fence("plug=1\nmethod=cycle");
     EXPECT_EQ(run.exit_code, 1);
-    EXPECT_THAT(run.err, HasSubstr("leave out method=cycle"));
+    EXPECT_THAT(run.err, HasSubstr("remove method=cycle"));
     EXPECT_FALSE(unseen.were_off_together({1}));
 }
 
@@ -98,7 +98,7 @@ TEST(Actions, a_name_that_two_outlets_have_is_refused) {
     const PduSimulation pdu("apc-rpdu", {"--outlet-name", "1=web", "--outlet-name", "2=web"});
     const auto run = pdu.fence("action=off\nplug=web");
     EXPECT_EQ(run.exit_code, 1);
-    EXPECT_THAT(run.err, HasSubstr("outlets 1, 2 are all named \"web\": give their numbers"));
+    EXPECT_THAT(run.err, HasSubstr("outlets 1, 2 are all named \"web\": specify them by number"));
     EXPECT_TRUE(pdu.is_on(1));
     EXPECT_TRUE(pdu.is_on(2));
 }
@@ -142,7 +142,7 @@ TEST(Actions, monitor_notices_missing_write_access_over_http) {
     const PduSimulation read_only("netio-json", {"--fault", "read-only"});
     const auto run = read_only.fence(netio);
     EXPECT_EQ(run.exit_code, 1);
-    EXPECT_THAT(run.err, HasSubstr("refuses the user or password"));
+    EXPECT_THAT(run.err, HasSubstr("the user or password was rejected"));
 }
 
 TEST(Actions, snmp_3_is_resynchronised_when_the_engines_time_jumps) {
@@ -159,7 +159,7 @@ TEST(Actions, an_answer_that_lacks_a_value_is_none) {
     const PduSimulation pdu("apc-rpdu2", {"--fault", "truncate"});
     const auto run = pdu.fence("model=apc-rpdu2\naction=status\nplug=1,2");
     EXPECT_EQ(run.exit_code, 1);
-    EXPECT_THAT(run.err, HasSubstr("about other objects than it was asked for"));
+    EXPECT_THAT(run.err, HasSubstr("objects that were not requested"));
 }
 
 TEST(Actions, snmp_3_proves_who_asks) {
@@ -181,7 +181,7 @@ TEST(Actions, a_device_that_does_not_answer_is_no_success) {
         "model=apc-rpdu\nmodel_dir=" +
         std::string(TWINSITE_TEST_MODELS));
     EXPECT_EQ(run.exit_code, 1);
-    EXPECT_THAT(run.err, HasSubstr("no answer from 127.0.0.1 port 1"));
+    EXPECT_THAT(run.err, HasSubstr("no response from 127.0.0.1 port 1"));
 }
 
 /// As a device behind a cut link: what is sent to it is lost, and nobody says so.
@@ -215,7 +215,7 @@ TEST(Actions, a_silent_device_is_given_up_after_its_timeout_whatever_the_version
             fmt::format("ip=127.0.0.1\nipport={}\nlogin_timeout=2\naction=off\nplug=1\n{}",
                         device.port(), version));
         EXPECT_EQ(run.exit_code, 1);
-        EXPECT_THAT(run.err, HasSubstr("no answer from 127.0.0.1 port")) << version;
+        EXPECT_THAT(run.err, HasSubstr("no response from 127.0.0.1 port")) << version;
         EXPECT_LT(clock.now() - began, std::chrono::seconds(8)) << version;
     }
 }

@@ -35,8 +35,9 @@ TEST(Input, an_unknown_key_is_a_warning_and_an_unknown_option_an_error) {
     const PduSimulation pdu("apc-rpdu");
     const auto run = pdu.fence("action=status\nplug=1\npower_timeot=3\nnodeid=4\n# comment\n\n");
     EXPECT_EQ(run.exit_code, 0);
-    EXPECT_THAT(run.err, HasSubstr("parameter \"power_timeot\" is not known and ignored; is it "
-                                   "power_timeout?"));
+    EXPECT_THAT(
+        run.err,
+        HasSubstr("ignoring unknown parameter \"power_timeot\"; did you mean power_timeout?"));
     const auto option = run_fence_agent("", {"--power-timeot=3"});
     EXPECT_EQ(option.exit_code, 1);
     EXPECT_THAT(option.err, HasSubstr("\"--power-timeot=3\" is not an option"));

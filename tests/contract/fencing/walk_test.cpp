@@ -66,7 +66,7 @@ TEST(Walk, a_family_that_is_named_wrongly_is_refused) {
     const PduSimulation pdu("auto", walk("ibm-lenovo-firmware"));
     const auto run = pdu.fence("action=off\nplug=1\nmodel=ibm-ipdu");
     EXPECT_EQ(run.exit_code, 1);
-    EXPECT_THAT(run.err, HasSubstr("the device is of another family"));
+    EXPECT_THAT(run.err, HasSubstr("the device belongs to another family"));
     EXPECT_EQ(pdu.fence("action=off\nplug=1").exit_code, 0);
     EXPECT_FALSE(pdu.is_on(1));
 }

@@ -15,7 +15,7 @@ set -eE
 trap 'echo "line $LINENO failed: $BASH_COMMAND"; crm_mon -1rf; twinsited status; cat /tmp/twinsited.log' ERR
 watched() { await 30 "twinsited status | grep ^$1"; }
 guest() { pgrep -f "guest=$1,"; }
-told() { grep -c 'Pacemaker was told' /tmp/twinsited.log || true; }
+told() { grep -c 'Pacemaker was notified' /tmp/twinsited.log || true; }
 metric() { python3 -c "import urllib.request as u; print(u.urlopen('http://127.0.0.1:9943/metrics').read().decode())" | grep -F "$1"; }
 # As Pacemaker's executor calls it. Prints the exit code, and whether it loaded more than the C library.
 monitor() {
@@ -112,7 +112,7 @@ TEST_F(NodeDaemon, a_monitor_is_answered_only_while_the_proof_holds) {
         after edited 'sed -i s/a.disk/b.disk/ /etc/twinsite/vm/a.xml' 'sed -i s/b.disk/a.disk/ /etc/twinsite/vm/a.xml'
         after 'daemon stopped' 'pkill -STOP -x twinsited' 'pkill -CONT -x twinsited'
         after 'daemon killed' 'pkill -9 -x twinsited; await 5 ! pgrep -x twinsited' start_twinsited
-        after 'libvirtd hangs' 'pkill -STOP -x libvirtd; await 10 "twinsited status | grep \"does not answer\""' 'pkill -CONT -x libvirtd'
+        after 'libvirtd hangs' 'pkill -STOP -x libvirtd; await 10 "twinsited status | grep \"is not responding\""' 'pkill -CONT -x libvirtd'
         after upgraded 'cp --remove-destination /programs/twinsited /usr/sbin; await 5 ! pgrep -x twinsited' start_twinsited
         after snapshot 'virsh snapshot-create-as a --disk-only --no-metadata' 'virsh blockcommit a vda --active --pivot'
         after destroyed 'virsh destroy a')sh"),
@@ -129,7 +129,7 @@ TEST_F(NodeDaemon, storms_and_restarts_of_others_cost_no_guest_and_no_memory) {
         ip link add eth0 type veth peer eth1
         size() { awk '/VmRSS/ { print $2 }' /proc/$(pgrep -x twinsited)/status; }
         descriptors() { ls /proc/$(pgrep -x twinsited)/fd | wc -l; }
-        await 10 'twinsited status | grep "vm_a.*runs"'
+        await 10 'twinsited status | grep "vm_a.*is running"'
         memory=$(size) open=$(descriptors)
         for i in $(seq 5000); do echo address add 192.0.2.9/32 dev eth0; echo address delete 192.0.2.9/32 dev eth0; done | ip -batch -
         python3 -c '
@@ -166,7 +166,7 @@ TEST_F(NodeDaemon, serves_metrics_over_tls_and_waits_for_its_port) {
         ecc=sensors/sys/devices/system/edac/mc/mc0
         mkdir -p $ecc && echo 0 | tee $ecc/ce_count >$ecc/ue_count && ln -s /proc sensors/proc
         start_twinsited --sensors /tmp/sensors --tls-certificate /tmp/certificate --tls-key /tmp/key
-        await 10 'grep "no metrics are served" twinsited.log'
+        await 10 'grep "cannot serve metrics" twinsited.log'
         kill $other
         get() { SSL_CERT_FILE=certificate python3 -c "import urllib.request as u; print(u.urlopen('$1').read().decode())"; }
         await 10 get https://127.0.0.1:9943/metrics
@@ -176,7 +176,7 @@ TEST_F(NodeDaemon, serves_metrics_over_tls_and_waits_for_its_port) {
         cat twinsited.log)sh");
     for (const char* expected :
          {"\nha_cluster_twinsite_quorate 1\n", "\nha_cluster_twinsite_host_steal_seconds_total ",
-          "host_health{part=\"memory\"} 0", "Address already in use", "ask as root"}) {
+          "host_health{part=\"memory\"} 0", "Address already in use", "run this command as root"}) {
         EXPECT_THAT(shown, HasSubstr(expected));
     }
 }

@@ -117,7 +117,7 @@ void judge(const std::string& family, const std::string& plugs, const Case& one,
     EXPECT_EQ(run.err.empty(), one.can_succeed)
         << family << ", " << title(one, action) << ": " << run.err;
     for (const FenceRun* each : {&status, &run}) {
-        EXPECT_EQ(each->err.find("does not come to its end"), std::string::npos)
+        EXPECT_EQ(each->err.find("an operation timed out"), std::string::npos)
             << family << ", " << title(one, action) << ": only the alarm ended it";
     }
     if (run.exit_code == 0 && action == "off") {

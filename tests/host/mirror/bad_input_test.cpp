@@ -26,12 +26,12 @@ protected:
 
 TEST_F(MirrorBadInput, an_unknown_resource) {
     sh("sed -i 's/resource red /resource other /' /etc/drbd.d/red.res");
-    expect_refused(1, "DRBD's configuration defines no resource red for this node");
+    expect_refused(1, "the DRBD configuration defines no resource red for this node");
 }
 
 TEST_F(MirrorBadInput, a_file_for_other_hosts) {
     sh("sed -i 's/on solo /on elsewhere /' /etc/drbd.d/red.res");
-    expect_refused(1, "DRBD's configuration defines no resource red for this node");
+    expect_refused(1, "the DRBD configuration defines no resource red for this node");
 }
 
 TEST_F(MirrorBadInput, a_file_that_was_written_by_half) {

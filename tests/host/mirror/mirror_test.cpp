@@ -79,6 +79,28 @@ TEST_F(RealDrbd, the_peer_dies_and_we_are_promoted_as_soon_as_the_kernel_knows) 
     EXPECT_THAT(Pair::state(), HasSubstr("ro:Primary/Unknown"));
 }
 
+TEST_F(RealDrbd, the_peer_dies_after_the_watcher_of_another_release_was_replaced) {
+    const ClusterOfOne cluster;
+    ASSERT_EQ(Pair::peer("up red-peer").code, 0);
+    const auto started =
+        sh("cp /usr/lib/ocf/resource.d/twinsite/mirror /root/earlier && "
+           "OCF_ROOT=/usr/lib/ocf OCF_RESOURCE_INSTANCE=mirror_red OCF_RESKEY_drbd_resource=red "
+           "HA_SBIN_DIR=/nonexistent /root/earlier start && rm /root/earlier");
+    ASSERT_EQ(started.code, 0) << started.out;
+    ASSERT_TRUE(Pair::wait_for("ds:UpToDate/UpToDate"));
+    ASSERT_EQ(Pair::peer("primary red-peer").code, 0);
+    ASSERT_TRUE(Pair::wait_for("ro:Secondary/Primary"));
+    const auto watcher = [] {
+        return sh("readlink /proc/$(cat /run/twinsite/mirror/red.watcher)/exe").out;
+    };
+    ASSERT_THAT(watcher(), HasSubstr("earlier (deleted)"));
+    expect("monitor", 0);
+    EXPECT_TRUE(eventually([&] { return watcher().find("/mirror") != std::string::npos; }));
+    Pair::cut();
+    expect("promote", 0);
+    EXPECT_THAT(Pair::state(), HasSubstr("ro:Primary/Unknown"));
+}
+
 // The kernel has the handler called through drbdadm, which reads every file.
 TEST_F(RealDrbd, the_peer_dies_while_another_resources_file_has_a_typing_error) {
     const ClusterOfOne cluster;
@@ -140,11 +162,11 @@ TEST_F(RealDrbd, standing_io_is_shown_and_once_released_heals_in_one_direction) 
     ASSERT_TRUE(Pair::sees_the_cut());
     sh("dd if=/dev/urandom of=/dev/drbd0 bs=1M count=2 oflag=direct conv=notrunc >/dev/null 2>&1 & "
        "echo $! >/root/writer");
-    EXPECT_THAT(Pair::agent("monitor").out, HasSubstr("I/O STANDS STILL"));
+    EXPECT_THAT(Pair::agent("monitor").out, HasSubstr("I/O SUSPENDED"));
     EXPECT_EQ(sh("kill -0 $(cat /root/writer)").code, 0) << "it wrote without proof";
     EXPECT_EQ(sh("drbdsetup resume-io 0").code, 0);
     EXPECT_TRUE(eventually([] { return sh("kill -0 $(cat /root/writer)").code != 0; }));
-    EXPECT_THAT(Pair::agent("monitor").out, Not(HasSubstr("I/O STANDS STILL")));
+    EXPECT_THAT(Pair::agent("monitor").out, Not(HasSubstr("I/O SUSPENDED")));
     Pair::join();
     EXPECT_TRUE(Pair::wait_for("cs:Connected")) << Pair::state();
     EXPECT_TRUE(Pair::wait_for("ds:UpToDate/UpToDate")) << Pair::state();
@@ -265,10 +287,10 @@ TEST_F(RealDrbd, a_copy_that_missed_writes_stays_so_when_the_newer_one_has_lost_
     Pair::join();
     ASSERT_TRUE(Pair::wait_for("cs:Connected ro:Secondary/Secondary ds:UpToDate/Diskless"))
         << Pair::state();
-    EXPECT_THAT(Pair::agent("monitor").out, HasSubstr("may lack"));
+    EXPECT_THAT(Pair::agent("monitor").out, HasSubstr("may have written more"));
     const auto promoted = Pair::agent("promote", 8000);
     EXPECT_EQ(promoted.code, 1) << "the peer's last 4 MiB are lost";
-    EXPECT_THAT(promoted.out, HasSubstr("may lack"));
+    EXPECT_THAT(promoted.out, HasSubstr("may have written more"));
     // The disk is back: what was written there comes over.
     ASSERT_EQ(Pair::peer("attach red-peer").code, 0);
     ASSERT_TRUE(Pair::wait_for("ds:UpToDate/UpToDate")) << Pair::state();
@@ -288,7 +310,7 @@ TEST_F(RealDrbd, a_kernel_that_does_not_answer_drbdsetup_is_looked_at_otherwise)
     const auto seen = Pair::agent("monitor");
     sh("mv /usr/sbin/drbdsetup.real /usr/sbin/drbdsetup");
     EXPECT_EQ(seen.code, 191) << seen.out;
-    EXPECT_THAT(seen.out, HasSubstr("did not answer drbdsetup within 6 s"));
+    EXPECT_THAT(seen.out, HasSubstr("drbdsetup timed out after 6 s"));
     expect("monitor", 8);
 }
 

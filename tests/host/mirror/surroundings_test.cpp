@@ -124,10 +124,11 @@ TEST_F(Surroundings, a_thin_pool_is_shown_before_and_when_it_is_full) {
     EXPECT_EQ(over.code, 0) << over.out;
     EXPECT_TRUE(Pair::wait_for("ds:Diskless/UpToDate")) << Pair::state();
     const auto seen = Pair::agent("monitor");
-    EXPECT_EQ(sh("cat /run/twinsite/devices/147:0").out,
-              "the mirror's own disk is lost (Diskless)"); // the target's monitor reads it
+    EXPECT_EQ(
+        sh("cat /run/twinsite/devices/147:0").out,
+        "the local disk of the mirror has failed (Diskless)"); // the target's monitor reads it
     EXPECT_EQ(seen.code, 191);
-    EXPECT_THAT(seen.out, HasSubstr("works on the peer's copy only"));
+    EXPECT_THAT(seen.out, HasSubstr("using only the peer's replica"));
     EXPECT_THAT(seen.out, HasSubstr("out of data space"));
     expect("demote", 0);
     expect("stop", 0);

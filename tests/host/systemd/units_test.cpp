@@ -60,7 +60,7 @@ TEST_F(Units, the_daemon_comes_with_pacemaker_works_in_its_sandbox_and_is_replac
                 <nvpair id='d' name='force_stop' value='true'/></instance_attributes><operations>
                 <op id='e' name='monitor' interval='1h'/><op id='f' name='start' interval='0' timeout='120s'/></operations></primitive>")");
     await("twinsited status | grep '^a .*domain'");
-    await("! twinsited status | grep 'libvirt does not answer'");
+    await("! twinsited status | grep 'libvirt is not responding'");
     // Where libvirt notices first, the reason is another.
     type("pkill -STOP -x libvirtd; pkill -9 -x qemu-system-x86");
     await("crm_mon -1 | grep 'crashed or was killed'");
@@ -68,7 +68,7 @@ TEST_F(Units, the_daemon_comes_with_pacemaker_works_in_its_sandbox_and_is_replac
     type(R"sh(cibadmin --delete --xml-text '<primitive id="a"/>'
             hostname rz1-a
             python3 -c "import urllib.request as u; print(u.urlopen('http://127.0.0.1:9943/metrics').read())" | grep twinsite_quorate
-            [ "$(journalctl -u twinsited | grep -c 'cannot be read')" = 0 ]
+            [ "$(journalctl -u twinsited | grep -c 'cannot read the kernel log')" = 0 ]
             systemctl reload twinsited
             systemctl kill -s STOP twinsited)sh");
     await("journalctl -u twinsited | grep 'Watchdog timeout'");
@@ -157,7 +157,7 @@ TEST_F(Arbitrated, the_arbiter_votes_before_pacemaker_starts_and_is_replaced_whe
     await("twinsite status | grep '^leases: rz1-a'");
     EXPECT_EQ(type("journalctl -u twinsite-arbiter | grep -c 'members: rz1-a'"), "1\n");
     EXPECT_THAT(type("! /usr/libexec/twinsite/twinsite-arbiter /no/such/file 2>&1"),
-                ::testing::HasSubstr("another arbiter runs"));
+                ::testing::HasSubstr("another arbiter is already running"));
 
     type("systemctl kill -s STOP twinsite-arbiter; twinsite status | grep 'arbiter DOES NOT'");
     await("journalctl -u twinsite-arbiter | grep 'Watchdog timeout'");

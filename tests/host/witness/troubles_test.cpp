@@ -200,7 +200,7 @@ TEST_F(WitnessWithTls, only_hosts_with_its_authority_s_certificate_are_let_in) {
     };
     Access none = right;
     none.certificate_file = none.key_file = "";
-    EXPECT_THAT(refusal(none), HasSubstr("wants a certificate of this host, and none"));
+    EXPECT_THAT(refusal(none), HasSubstr("requires a client certificate, but none"));
     Access stranger = right;
     stranger.certificate_file = in("stranger.pem");
     stranger.key_file = in("stranger.key");

@@ -62,7 +62,7 @@ const std::map<std::string, Judged> states{
     {"13-peer-disconnected-by-hand.rz2-a", {State::unpromoted, never, "Outdated"}},
     {"13-standalone-by-hand-primary.rz1-a", {State::promoted, good, "StandAlone"}},
     {"14-peer-of-diskless-primary.rz2-a", {State::unpromoted, good, "Diskless"}},
-    {"14-primary-diskless.rz1-a", {State::promoted, 10, "works on the peer's copy only"}},
+    {"14-primary-diskless.rz1-a", {State::promoted, 10, "using only the peer's replica"}},
     {"15-primary-peer-diskless.rz1-a", {State::promoted, good, "Diskless"}},
     {"15-secondary-diskless.rz2-a", {State::unpromoted, never, "Diskless"}},
     {"16-suspended-by-hand.rz1-a", {State::promoted, good, ""}},
@@ -83,20 +83,20 @@ const std::map<std::string, Judged> states{
     {"40-three-nodes-tiebreaker-connected.rz1-a", {State::unpromoted, good, ""}},
     {"40-three-nodes-tiebreaker-connected.rz2-a", {State::promoted, good, ""}},
     {"40-three-nodes-tiebreaker-connected.rz2-b", {State::unpromoted, never, ""}},
-    {"41-tiebreaker-alone.rz2-b", {State::unpromoted, never, "lost its quorum"}},
+    {"41-tiebreaker-alone.rz2-b", {State::unpromoted, never, "lost quorum"}},
     {"41-tiebreaker-lost-primary.rz2-a", {State::promoted, good, ""}},
     {"41-tiebreaker-lost-secondary.rz1-a", {State::unpromoted, good, ""}},
     {"42-peer-lost-tiebreaker-stays-primary.rz2-a", {State::promoted, good, "not replicated"}},
-    {"42-secondary-alone-no-quorum.rz1-a", {State::unpromoted, never, "lost its quorum"}},
+    {"42-secondary-alone-no-quorum.rz1-a", {State::unpromoted, never, "lost quorum"}},
     {"42-tiebreaker-with-primary.rz2-b", {State::unpromoted, never, ""}},
     {"43-quorate-secondary.rz1-a", {State::unpromoted, alone, "not replicated"}},
-    {"43-quorum-lost-primary-suspended.rz2-a", {State::promoted, never, "lost its quorum"}},
+    {"43-quorum-lost-primary-suspended.rz2-a", {State::promoted, never, "lost quorum"}},
     {"44-quorate-survivor-promoted.rz1-a", {State::promoted, good, "not replicated"}},
     {"50-three-replicas-connected.rz1-a", {State::promoted, good, ""}},
     {"50-three-replicas-connected.rz2-a", {State::unpromoted, good, ""}},
     {"50-three-replicas-connected.rz2-b", {State::unpromoted, good, ""}},
     {"51-three-replicas-one-cut-off.rz1-a", {State::promoted, good, "not replicated"}},
-    {"51-three-replicas-one-cut-off.rz2-a", {State::unpromoted, never, "lost its quorum"}},
+    {"51-three-replicas-one-cut-off.rz2-a", {State::unpromoted, never, "lost quorum"}},
     {"51-three-replicas-one-cut-off.rz2-b", {State::unpromoted, good, "not replicated"}},
     {"52-three-replicas-resync.rz1-a", {State::promoted, good, ""}},
     {"52-three-replicas-resync.rz2-a", {State::unpromoted, good, ""}},
@@ -169,7 +169,7 @@ TEST(Drbd933, all_causes_of_a_suspension_are_known) {
     const auto seen = parse_status(both, "red").value();
     EXPECT_EQ(seen.suspended, "fencing,quorum");
     EXPECT_FALSE(waits_for_fencing(seen));
-    EXPECT_THAT(standing_io(seen, ""), HasSubstr("DRBD has lost its quorum"));
+    EXPECT_THAT(standing_io(seen, ""), HasSubstr("DRBD has lost quorum"));
 }
 
 TEST(Drbd933, shows_its_options_in_its_own_way) {

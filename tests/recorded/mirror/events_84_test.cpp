@@ -75,7 +75,7 @@ TEST(RecordedDrbd84, promoted_without_a_disk_of_its_own) {
     const auto result = assess(parsed("8.4.11-primary-detached.txt"), ScoreTable{});
     EXPECT_EQ(result.state, State::promoted);
     EXPECT_EQ(result.score, 10);
-    EXPECT_EQ(result.reason, "works on the peer's copy only: local data is Diskless");
+    EXPECT_EQ(result.reason, "using only the peer's replica: local data is Diskless");
 }
 
 } // namespace

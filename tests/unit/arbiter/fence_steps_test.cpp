@@ -76,7 +76,7 @@ TEST_F(Service, a_contained_host_has_no_copy_promoted_here) {
     EXPECT_THAT(refused.error().message, HasSubstr("belongs to this site"));
     const auto dead = steps.prove("dead", "b1");
     ASSERT_FALSE(dead);
-    EXPECT_THAT(dead.error().message, HasSubstr("signs of life"));
+    EXPECT_THAT(dead.error().message, HasSubstr("is still active"));
 }
 
 TEST_F(Service, a_host_whose_link_is_back_does_not_hear_that_it_was_fenced) {

@@ -190,7 +190,7 @@ TEST_F(Luns, are_promoted_where_every_acknowledged_write_is) {
     EXPECT_EQ(promote(seen, lun("b", 20'000)).proof, Proof::refused) << "it has started again";
     seen.boots["b1"] = "boot";
     seen.solos["red"] = {"b", 7};
-    EXPECT_THAT(promote(seen, lun("b", 20'000)).reason, HasSubstr("b wrote it alone"));
+    EXPECT_THAT(promote(seen, lun("b", 20'000)).reason, HasSubstr("b has unreplicated writes"));
     seen.solos["red"] = {"a", 7};
     EXPECT_EQ(promote(seen, lun("b", 20'000)).proof, Proof::given);
 }

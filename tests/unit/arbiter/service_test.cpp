@@ -46,7 +46,7 @@ TEST_F(Service, a_quiet_cluster_changes_next_to_nothing_at_the_witness) {
 TEST_F(Service, the_other_copy_is_apart_from_a_cut_until_its_hosts_death) {
     EXPECT_EQ(proof(a1, {"apart", "blue"}), Proof::refused);
     cut();
-    EXPECT_EQ(a1.arbiter.answer({"apart", "blue"}).reason, "b1 is beyond a cut");
+    EXPECT_EQ(a1.arbiter.answer({"apart", "blue"}).reason, "b1 is in another partition");
     EXPECT_EQ(proof(b1, {"apart", "red"}), Proof::given);
     EXPECT_EQ(proof(a1, {"apart", "green"}), Proof::refused);
     ASSERT_EQ(proof(a1, {"off", "b1"}), Proof::given);
@@ -232,7 +232,7 @@ TEST_F(Service, answers_at_its_socket) {
     });
     client.join();
     ASSERT_TRUE(reply) << reply.error().message;
-    EXPECT_EQ(reply->reason, "nobody writes it alone");
+    EXPECT_EQ(reply->reason, "no site has unreplicated writes");
     EXPECT_EQ(Server::listen(file).error().kind, ErrorKind::conflict) << "one arbiter a host";
 }
 

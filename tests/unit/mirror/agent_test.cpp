@@ -74,7 +74,7 @@ TEST_F(MirrorActions, a_wrong_file_on_one_node_keeps_the_mirror_from_that_node_o
     const auto outcome = agent().start();
     EXPECT_EQ(outcome.code, ExitCode::not_installed)
         << "not_configured would stop the promoted side too";
-    EXPECT_THAT(outcome.reason, HasSubstr("allow-two-primaries is set in this node's DRBD"));
+    EXPECT_THAT(outcome.reason, HasSubstr("allow-two-primaries is set in the local DRBD"));
     EXPECT_FALSE(drbd.now.configured) << "nothing is left behind";
 }
 
@@ -354,7 +354,7 @@ TEST_F(MirrorActions, a_mirror_that_is_not_whole_is_degraded_and_says_why) {
     drbd.now.peers[0].role = Role::primary; // it shows this
     EXPECT_EQ(agent().monitor().code, ExitCode::success);
     drbd.now = testing::FakeMirror::connected();
-    drbd.now.detour = "the kernel did not answer drbdsetup within 6 s";
+    drbd.now.detour = "drbdsetup timed out after 6 s";
     EXPECT_EQ(agent().monitor().code, ExitCode::degraded);
     EXPECT_EQ(agent().monitor().reason, drbd.now.detour);
 }

@@ -149,10 +149,10 @@ TEST_F(Arbitrated, a_copy_that_follows_one_beyond_a_cut_is_held_back) {
     drbd.now = testing::FakeMirror::connected(Role::secondary);
     drbd.now.peers.front().role = Role::primary;
     FakeArbiter arbiter(folders.arbiter);
-    arbiter.says("apart", "given 0 rz2-a is beyond a cut");
+    arbiter.says("apart", "given 0 rz2-a is in another partition");
     auto care = caretaker();
     EXPECT_EQ(care.held_back(drbd.now, soon()),
-              "not promoted: rz2-a is beyond a cut, and has it promoted");
+              "not promoted: rz2-a is in another partition and holds the promoted role");
     drbd.now.peers.front().role = Role::secondary;
     EXPECT_EQ(care.held_back(drbd.now, soon()), "") << "one of the two has to be";
     drbd.now.peers.front().role = Role::primary;

@@ -118,7 +118,8 @@ TEST_F(CaretakerOfRed, unsent_writes_are_remembered_when_the_peer_loses_its_disk
             seen.peers[0].node_id = node_id;
             seen.peers[0].role = role;
             static_cast<void>(look(seen));
-            EXPECT_THAT(caretaker().held_back(seen, deadline), HasSubstr("what this copy lacks"));
+            EXPECT_THAT(caretaker().held_back(seen, deadline),
+                        HasSubstr("the peer has newer data"));
         }
     }
 }
@@ -208,7 +209,7 @@ TEST_F(CaretakerOfRed, a_record_that_cannot_be_read_keeps_from_promotion) {
     const auto lost = testing::FakeMirror::disconnected();
     EXPECT_EQ(caretaker().held_back(lost, deadline), "");
     static_cast<void>(scratch.write("state/red.json", "{ damaged"));
-    EXPECT_THAT(caretaker().held_back(lost, deadline), HasSubstr("is not known"));
+    EXPECT_THAT(caretaker().held_back(lost, deadline), HasSubstr("is unknown"));
     EXPECT_EQ(caretaker().held_back(whole(), deadline), "");
 }
 
@@ -382,7 +383,7 @@ TEST_F(CaretakerOfRed, who_uses_the_device_hears_of_a_lost_disk) {
     auto seen = testing::FakeMirror::connected(Role::primary);
     seen.volumes[0].disk = Disk::diskless;
     look(seen);
-    EXPECT_EQ(told(), "the mirror's own disk is lost (Diskless)");
+    EXPECT_EQ(told(), "the local disk of the mirror has failed (Diskless)");
     seen.volumes[0].client = true; // without a disk on purpose
     look(seen);
     EXPECT_EQ(told(), "");

@@ -80,7 +80,7 @@ TEST_F(UnpromotedSide, a_host_that_was_isolated_could_not_write_and_may_be_repla
 TEST_F(UnpromotedSide, after_a_cut_the_other_side_may_have_written_alone) {
     watched({{1, 2}, {1, 2, 4}});
     EXPECT_EQ(may_be_promoted(), 1);
-    EXPECT_THAT(refusal(), HasSubstr("without a majority"));
+    EXPECT_THAT(refusal(), HasSubstr("lost its majority"));
 }
 
 TEST_F(UnpromotedSide, the_cluster_is_told_before_it_tries) {
@@ -90,7 +90,7 @@ TEST_F(UnpromotedSide, the_cluster_is_told_before_it_tries) {
     watched({{1, 2, 4}});
     EXPECT_EQ(held(), "");
     watched({{1, 2}, {1, 2, 4}});
-    EXPECT_THAT(held(), HasSubstr("without a majority"));
+    EXPECT_THAT(held(), HasSubstr("lost its majority"));
     cluster.attribute = std::to_string(now);
     EXPECT_EQ(held(), "") << "an operator accepts it";
 }
@@ -101,11 +101,11 @@ TEST_F(UnpromotedSide, a_connected_peer_without_a_disk_vouches_for_nothing) {
     const auto held = [&] {
         return caretaker.held_back(seen, Deadline::after(clock, Milliseconds(5000)));
     };
-    EXPECT_THAT(held(), HasSubstr("may lack what the peer wrote")) << "not since this node started";
+    EXPECT_THAT(held(), HasSubstr("may have written more")) << "not since this node started";
     watched({{1, 2, 3, 4}}, Role::secondary);
     EXPECT_EQ(held(), "") << "it has lost its disk while both were alike";
     watched({{1, 2}, {1, 2, 4}});
-    EXPECT_THAT(held(), HasSubstr("without a majority"));
+    EXPECT_THAT(held(), HasSubstr("lost its majority"));
     seen.peers[0].role = Role::primary;
     EXPECT_EQ(held(), "") << "it connects only with the copy it worked on";
 }
@@ -121,7 +121,7 @@ TEST_F(UnpromotedSide, wall_clocks_prove_nothing) {
 
 TEST_F(UnpromotedSide, a_record_that_is_missing_damaged_or_old_is_unknown) {
     EXPECT_EQ(may_be_promoted(), 1);
-    EXPECT_THAT(refusal(), HasSubstr("nobody noted"));
+    EXPECT_THAT(refusal(), HasSubstr("no contact with the peer"));
     watched({{1, 2, 4}});
     const auto file = scratch.path() / "run/red.peer";
     static_cast<void>(scratch.write("run/red.peer", "contact 5 5 Prim"));
@@ -129,7 +129,7 @@ TEST_F(UnpromotedSide, a_record_that_is_missing_damaged_or_old_is_unknown) {
     watched({{1, 2, 4}});
     clock.pause(Milliseconds(60'000)); // nobody has watched since
     EXPECT_EQ(may_be_promoted(), 1);
-    EXPECT_THAT(refusal(), HasSubstr("not known"));
+    EXPECT_THAT(refusal(), HasSubstr("is unknown"));
 }
 
 TEST_F(UnpromotedSide, a_peer_that_was_demoted_while_connected_wrote_nothing_more) {

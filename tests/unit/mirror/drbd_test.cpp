@@ -159,7 +159,7 @@ TEST_F(DrbdAdapter, a_kernel_that_does_not_answer_is_looked_at_through_proc) {
     EXPECT_EQ(seen.volumes.at(0).disk, Disk::up_to_date);
     EXPECT_EQ(seen.peers.at(0).connection, Connection::connected);
     EXPECT_EQ(seen.peers.at(0).volumes.at(0).out_of_sync_kib, 12U);
-    EXPECT_THAT(seen.detour, HasSubstr("did not answer drbdsetup within 6 s"));
+    EXPECT_THAT(seen.detour, HasSubstr("drbdsetup timed out after 6 s"));
 }
 
 TEST_F(DrbdAdapter, what_proc_does_not_show_stays_unknown) {

@@ -52,11 +52,11 @@ TEST(StandingIo, says_what_it_waits_for_and_what_to_do) {
     EXPECT_EQ(standing_io(standing(""), ""), "");
     EXPECT_EQ(standing_io(testing::FakeMirror::disconnected(), ""), "");
     EXPECT_THAT(standing_io(standing(), "the peer is lost and not yet fenced"),
-                AllOf(StartsWith("I/O STANDS STILL: the peer is lost and not yet fenced; "),
+                AllOf(StartsWith("I/O SUSPENDED: the peer is lost and not yet fenced; "),
                       HasSubstr("stonith_admin --confirm")));
-    EXPECT_THAT(standing_io(standing("no-data"), ""), HasSubstr("bring the peer or the disk back"));
+    EXPECT_THAT(standing_io(standing("no-data"), ""), HasSubstr("restore the peer or the disk"));
     EXPECT_THAT(standing_io(standing("user,fencing"), ""),
-                AllOf(HasSubstr("drbdadm resume-io"), HasSubstr("not proven")));
+                AllOf(HasSubstr("drbdadm resume-io"), HasSubstr("not confirmed down")));
     EXPECT_THAT(standing_io(standing("yes"), ""), HasSubstr("drbdsetup status"));
 }
 
@@ -189,7 +189,7 @@ protected:
 TEST_F(StandingSide, says_so_first_and_goes_on_as_soon_as_there_is_proof) {
     const auto before = monitor();
     EXPECT_EQ(before.code, ocf::ExitCode::degraded_promoted);
-    EXPECT_THAT(before.reason, StartsWith("I/O STANDS STILL: the peer is lost and not yet fenced"));
+    EXPECT_THAT(before.reason, StartsWith("I/O SUSPENDED: the peer is lost and not yet fenced"));
     EXPECT_FALSE(released());
     peer_is_fenced();
     monitor();
@@ -214,7 +214,7 @@ TEST_F(StandingSide, waits_on_for_a_peer_that_does_not_confirm) {
     cluster.peer_is_lost = false;
     cluster.pacemaker_quorate = true;
     cluster.peer_answers = false;
-    EXPECT_THAT(monitor().reason, HasSubstr("may be beyond a cut"));
+    EXPECT_THAT(monitor().reason, HasSubstr("may be partitioned"));
     EXPECT_FALSE(released());
 }
 
@@ -228,7 +228,7 @@ TEST_F(StandingSide, waits_on_when_its_data_is_not_up_to_date) {
 TEST_F(StandingSide, leaves_a_suspension_by_hand_alone) {
     peer_is_fenced();
     drbd.now.suspended = "user,fencing";
-    EXPECT_THAT(monitor().reason, HasSubstr("suspended by hand"));
+    EXPECT_THAT(monitor().reason, HasSubstr("suspended manually"));
     EXPECT_FALSE(released());
 }
 
@@ -243,7 +243,7 @@ TEST_F(StandingSide, says_when_it_could_not_be_released) {
     peer_is_fenced();
     drbd.on_resume_io = [] { return fail(ErrorKind::timeout, "drbdsetup resume-io 0 hangs"); };
     EXPECT_THAT(monitor().reason,
-                AllOf(StartsWith("I/O STANDS STILL"), HasSubstr("drbdsetup resume-io 0 hangs")));
+                AllOf(StartsWith("I/O SUSPENDED"), HasSubstr("drbdsetup resume-io 0 hangs")));
 }
 
 TEST_F(StandingSide, tells_the_cluster_anew_when_io_goes_on) {

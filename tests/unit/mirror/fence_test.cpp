@@ -55,7 +55,7 @@ TEST(WriteAlone, as_soon_as_those_that_are_lost_cannot_have_the_quorum) {
     const auto isolated = decide_fence(lost(votes(1, 3)));
     EXPECT_EQ(isolated.answer, FenceAnswer::failed) << "this host alone lost its networks";
     EXPECT_TRUE(isolated.ask_again);
-    EXPECT_THAT(isolated.reason, HasSubstr("may have the quorum"));
+    EXPECT_THAT(isolated.reason, HasSubstr("may have quorum"));
 }
 
 TEST(WriteAlone, not_before_the_membership_has_settled) {
@@ -174,7 +174,7 @@ TEST(Promotion, goes_on_where_the_majority_was_kept_since_the_last_contact) {
 
 TEST(Promotion, is_refused_where_the_peer_may_have_written_alone) {
     for (const auto& [share, why] :
-         {std::pair{votes(2, 2), "without a majority"}, std::pair{quorum::Share{}, "not known"}}) {
+         {std::pair{votes(2, 2), "lost its majority"}, std::pair{quorum::Share{}, "is unknown"}}) {
         auto asked = dead(share);
         const auto verdict = decide_fence(asked);
         EXPECT_EQ(verdict.answer, FenceAnswer::failed);

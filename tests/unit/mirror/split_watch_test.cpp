@@ -138,9 +138,9 @@ TEST_F(SplitWatching, a_side_that_is_only_behind_is_no_split_brain) {
     EXPECT_EQ(away.look(apart(Role::secondary)), "");
     now += SplitWatch::look_interval;
     EXPECT_EQ(home.look(apart(Role::primary, Connection::connecting, 8)), "");
-    EXPECT_THAT(away.held_back(apart(Role::secondary)), HasSubstr("written what this copy lacks"));
+    EXPECT_THAT(away.held_back(apart(Role::secondary)), HasSubstr("the peer has newer data"));
     attributes.clear(); // the other node is gone, its writes are not
-    EXPECT_THAT(away.held_back(apart(Role::secondary)), HasSubstr("written what this copy lacks"));
+    EXPECT_THAT(away.held_back(apart(Role::secondary)), HasSubstr("the peer has newer data"));
     away.look(testing::FakeMirror::connected());
     EXPECT_EQ(away.held_back(apart(Role::secondary)), "");
 }
@@ -248,7 +248,7 @@ TEST_F(SplitWatching, strangers_count_only_where_the_kernel_refused_them) {
 
 TEST_F(SplitWatching, a_kernel_that_does_not_answer_is_not_asked_again) {
     auto waiting = apart(Role::secondary);
-    waiting.detour = "the kernel did not answer drbdsetup within 6 s";
+    waiting.detour = "drbdsetup timed out after 6 s";
     away.look(waiting);
     EXPECT_THAT(away.node.asked, IsEmpty());
 }

@@ -70,7 +70,7 @@ TEST_F(ChangingTable, what_spoke_against_off_is_missed_when_it_goes) {
     EXPECT_EQ(read("1").state, OutletState::on);
     tree.erase(at("4.1.5", 1));
     EXPECT_EQ(read("1").state, OutletState::unknown);
-    EXPECT_EQ(read("1").detail, "the device no longer tells its control state");
+    EXPECT_EQ(read("1").detail, "the device no longer reports its control state");
 }
 
 } // namespace

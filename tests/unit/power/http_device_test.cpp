@@ -85,7 +85,7 @@ TEST(HttpDevice, outlets_that_two_units_have_are_told_apart) {
         EXPECT_EQ(readings->at(1).state, OutletState::off);
     }
     EXPECT_EQ(resolve_plugs(*service, "A1", ",", never).error().message,
-              "outlet \"A1\" can be left.A1 or right.A1: say which");
+              "outlet \"A1\" is ambiguous: specify left.A1 or right.A1");
     EXPECT_EQ(resolve_plugs(*service, "B1,left.A1", ",", never).value(),
               (std::vector<std::string>{"B1", "left.A1"}));
 }

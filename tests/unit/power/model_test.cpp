@@ -164,11 +164,11 @@ TEST(Models, what_a_file_gets_wrong_is_named_with_its_place) {
     const std::string head = R"({"name":"x","title":"x","verified_against":"mib","source":"x",)";
     EXPECT_NE(reason("{").find("parse error"), std::string::npos);
     EXPECT_EQ(reason("[]"), "/: must be an object");
-    EXPECT_EQ(reason(head + R"("smnp":{}})"), "/smnp: is not a known key; \"snmp\" is");
+    EXPECT_EQ(reason(head + R"("smnp":{}})"), "/smnp: is not a known key; did you mean \"snmp\"?");
     EXPECT_EQ(reason(head + R"("snmp":{"sys_object_id":["1.x"]}})"),
               "/snmp/sys_object_id/0: \"1.x\" is not an object identifier");
     EXPECT_EQ(reason(head + R"("snmp":{"sys_object_id":[],"identifier":[]}})"),
-              "/snmp/identifier: names no part");
+              "/snmp/identifier: does not refer to a part");
     EXPECT_EQ(reason(head + R"("products":{"y":{"product":"7","snmp":{"status":1}}},"snmp":{}})"),
               "/products/y/snmp: \"sys_object_id\" is missing");
 }

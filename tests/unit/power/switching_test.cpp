@@ -103,8 +103,9 @@ TEST(Switching, a_device_that_is_too_slow_is_told_so) {
     testing::FakeClock clock;
     device.clock = &clock;
     device.answer_time = Milliseconds(7'000);
-    EXPECT_EQ(off(device, clock).error().message,
-              "not off: the outlets are, but not for long enough: raise power_timeout");
+    EXPECT_EQ(
+        off(device, clock).error().message,
+        "not off: the outlets reached that state too late to confirm it: raise power_timeout");
 }
 
 /// Nobody waits for a device that has taken its commands; one that has not gets them again.

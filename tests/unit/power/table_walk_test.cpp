@@ -107,7 +107,7 @@ TEST(ReadColumns, gives_up_a_table_without_end) {
         Endless client(circle);
         const auto read = read_columns(client, std::vector{Oid({1, 3})}, never);
         ASSERT_FALSE(read);
-        EXPECT_EQ(read.error().message, "the table at 1.3 has no end");
+        EXPECT_EQ(read.error().message, "the table at 1.3 is too long");
     }
 }
 
