@@ -39,11 +39,11 @@ std::vector<std::string> not_compared(const site::Topology& topology, const Chec
         return sentences;
     }
     const std::string why =
-        fmt::format("this host is called \"{}\", which is no node of the topology", name);
+        fmt::format("this host is called \"{}\", which is not a node in the topology", name);
     if (check.vm_config_dir.empty() && !topology.vms.empty()) {
-        sentences.push_back(fmt::format("domain XMLs not compared: {}; name a directory of copies "
-                                        "with --vm-config-dir",
-                                        why));
+        sentences.push_back(fmt::format(
+            "domain XMLs not compared: {}; specify a directory of copies with --vm-config-dir",
+            why));
     }
     if (check.live) {
         sentences.push_back(
@@ -129,7 +129,7 @@ Json capacity_json(const site::CapacityReport& report) {
 
 void print_capacity(const site::CapacityReport& report) {
     if (!report.known) {
-        fmt::print("capacity: not checked, \"memory_mib\" is not stated for every compute node\n");
+        fmt::print("capacity: not checked, \"memory_mib\" is not set for every compute node\n");
         return;
     }
     for (const auto& loss : report.losses) {
@@ -185,8 +185,8 @@ Exit run_check(const Options& options, const CheckOptions& check) {
             fmt::print("{}\n", sentence);
         }
         if (findings.empty()) {
-            fmt::print("{}: nothing {}to complain about\n", options.topology,
-                       left_out.empty() ? "" : "else ");
+            fmt::print("{}: no {}problems found\n", options.topology,
+                       left_out.empty() ? "" : "other ");
         }
     }
     return exit_for(findings);

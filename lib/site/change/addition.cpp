@@ -67,7 +67,7 @@ Result<std::vector<Replica>> disks_in_pools(const Topology& topology, const Lun*
         }
         if (best == nullptr) {
             return fail(wrong(fmt::format("no storage node of {} has a \"pool\" in the topology: "
-                                          "name the disks with --disk NODE:DEVICE, one per site",
+                                          "specify the disks with --disk NODE:DEVICE, one per site",
                                           site)));
         }
         replicas.push_back({best->name, disk_in_pool(*best, name)});
@@ -82,8 +82,8 @@ Result<std::vector<Replica>> disks_beside(const Topology& topology, const Lun& l
     for (const Replica& other : lun.replicas()) {
         const Node* node = topology.node(other.node);
         if (node == nullptr || node->pool.empty()) {
-            return fail(wrong(fmt::format("{} has no \"pool\" in the topology: name the disks "
-                                          "with --disk NODE:DEVICE, one per copy",
+            return fail(wrong(fmt::format("{} has no \"pool\" in the topology: specify the disks "
+                                          "with --disk NODE:DEVICE, one per replica",
                                           other.node)));
         }
         replicas.push_back({other.node, disk_in_pool(*node, name)});
@@ -101,9 +101,8 @@ Status name_only_disk(Lun& lun, const VolumeWish& wish) {
                                 lun.name, disk.number));
     }
     if (wish.name_first.empty() || wish.name_first == wish.name) {
-        return fail(wrong(fmt::format("{} has one disk so far, without a name: give it one, too, "
-                                      "with --name-first NAME",
-                                      lun.name)));
+        return fail(wrong(fmt::format(
+            "{} has a single unnamed volume; name it with --name-first NAME", lun.name)));
     }
     disk.name = wish.name_first;
     return {};
@@ -139,7 +138,7 @@ std::string iqn_like(const Lun& model, const std::string& name) {
 Result<Lun> new_lun(const Topology& topology, const LunWish& wish) {
     for (const Lun& lun : topology.luns) {
         if (lun.name == wish.name) {
-            return fail(ErrorKind::conflict, fmt::format("there is a LUN {} already", wish.name));
+            return fail(ErrorKind::conflict, fmt::format("LUN {} already exists", wish.name));
         }
     }
     if (std::find(topology.sites.begin(), topology.sites.end(), wish.home) ==
@@ -149,11 +148,10 @@ Result<Lun> new_lun(const Topology& topology, const LunWish& wish) {
     const Lun* model = model_for(topology, wish.home);
     if (model == nullptr) {
         return fail(
-            wrong("write the first LUN into the topology by hand: others are made like it"));
+            wrong("add the first LUN to the topology manually; further LUNs copy its settings"));
     }
     if (!model->converged() && wish.ip.empty()) {
-        return fail(wrong("--ip is missing: each LUN has an address of its own, which moves with "
-                          "it"));
+        return fail(wrong("--ip is missing: each LUN needs its own floating IP address"));
     }
     if (!model->second_address.ip.empty() && wish.second_ip.empty()) {
         return fail(wrong(fmt::format(
@@ -185,8 +183,8 @@ Result<Lun> new_lun(const Topology& topology, const LunWish& wish) {
 Status may_change_volumes(const Lun& lun) {
     if (lun.members().size() > 2) {
         return fail(ErrorKind::conflict,
-                    fmt::format("the mirror of {} has three nodes, and volumes are added to and "
-                                "removed from mirrors of two only: use a LUN of its own",
+                    fmt::format("the mirror of {} has three nodes, but volumes can be added and "
+                                "removed only on two-node mirrors; use a separate LUN",
                                 lun.name));
     }
     return {};
@@ -204,7 +202,7 @@ Result<Lun> with_volume(const Topology& topology, const VolumeWish& wish) {
     if (same != lun.volumes.end()) {
         return same->size_mib == wish.size_mib
                    ? Result<Lun>(std::move(lun))
-                   : fail(ErrorKind::conflict, fmt::format("{} has a volume {} already, of {} MiB",
+                   : fail(ErrorKind::conflict, fmt::format("{} already has a volume {} of {} MiB",
                                                            lun.name, wish.name, same->size_mib));
     }
     TRY(may_change_volumes(lun));
@@ -225,7 +223,7 @@ Result<Lun> with_volume(const Topology& topology, const VolumeWish& wish) {
 Result<Vm> new_vm(const Topology& topology, const VmWish& wish, const Xml& domain) {
     for (const Vm& vm : topology.vms) {
         if (vm.name == wish.name) {
-            return fail(ErrorKind::conflict, fmt::format("there is a VM {} already", wish.name));
+            return fail(ErrorKind::conflict, fmt::format("VM {} already exists", wish.name));
         }
     }
     const std::string& disk = wish.luns.front();

@@ -47,8 +47,8 @@ void check_memory(const Vm& vm, const Xml& domain, std::vector<Finding>& finding
     if (can_balloon && *current < *most) {
         findings.push_back(
             {"balloon-enabled", Severity::warning, vm.config,
-             fmt::format("{} starts with {} MiB and may grow to {} MiB: a host that looks free may "
-                         "not be when it is needed",
+             fmt::format("{} starts with {} MiB and may grow to {} MiB: memory that is reserved "
+                         "for a failover may be in use",
                          vm.name, to_mib(*current), to_mib(*most)),
              "Make <currentMemory> equal to <memory>, or set <memballoon model='none'/>."});
     }
@@ -56,7 +56,7 @@ void check_memory(const Vm& vm, const Xml& domain, std::vector<Finding>& finding
         findings.push_back({"balloon-enabled", Severity::warning, vm.config,
                             fmt::format("{} may use {} MiB, but the topology counts {} MiB",
                                         vm.name, to_mib(*most), vm.memory_mib),
-                            fmt::format("Write \"memory_mib\": {} for it.", to_mib(*most))});
+                            fmt::format("Set \"memory_mib\": {} for this VM.", to_mib(*most))});
     }
 }
 
@@ -83,8 +83,8 @@ Finding wrong_disk(const Topology& topology, const Vm& vm, const Xml* source) {
     const auto own = disks_of(topology, vm);
     if (const Disk* disk = bypassed_target(source, own)) {
         return {"vm-disk-not-on-lun", Severity::error, vm.config,
-                fmt::format("{} opens {}, the mirror's device of {}, past its target: it runs on "
-                            "one host only, and keeps the mirror from being demoted",
+                fmt::format("{} opens {}, the DRBD device of {}, bypassing the iSCSI target: the "
+                            "VM can run on only one host, and prevents demotion of the mirror",
                             vm.name, describe_source(source), disk->name()),
                 fmt::format("Use the target: <source protocol='iscsi' name='{}/{}'><host "
                             "name='{}'/></source>.",
@@ -96,8 +96,8 @@ Finding wrong_disk(const Topology& topology, const Vm& vm, const Xml* source) {
         if (source != nullptr && same_lun && is_disk_of(*source, disk)) {
             return {
                 "vm-disk-not-on-lun", Severity::error, vm.config,
-                fmt::format("{} opens {}, but the topology gives it {}: two guests that write "
-                            "to one disk destroy what is on it",
+                fmt::format("{} opens {}, but the topology gives it {}: two guests that write to "
+                            "one disk corrupt its data",
                             vm.name, disk.name(), join(vm.disks(), ", ")),
                 fmt::format("Correct the disk, or add \"{}\" to the VM's \"luns\".", disk.name())};
         }
@@ -111,8 +111,8 @@ Finding wrong_disk(const Topology& topology, const Vm& vm, const Xml* source) {
                 "/dev/disk/by-id/dm-uuid-mpath-WWID."};
     }
     return {"vm-disk-not-on-lun", Severity::error, vm.config,
-            fmt::format("{} has a disk on {}, which is none of its LUNs ({}): it does not survive "
-                        "its host, and site affinity does not cover it",
+            fmt::format("{} has a disk on {}, which is not one of its LUNs ({}): the disk is not "
+                        "protected against a host or site failure",
                         vm.name, describe_source(source), join(vm.disks(), ", ")),
             "Put the disk on one of the VM's LUNs, or add the LUN to the topology."};
 }
@@ -132,27 +132,25 @@ void check_driver(const Vm& vm, const Xml& disk, std::vector<Finding>& findings)
     }
     const std::string name = describe_source(disk.child("source"));
     if (driver->get("cache") == "unsafe") {
-        findings.push_back(
-            unsafe(vm, Severity::error,
-                   fmt::format("{} has cache='unsafe' on {}: it is told that its data are on disk "
-                               "while they are in its host's memory, and loses them with the host",
-                               vm.name, name),
-                   fix_remedy(vm)));
+        findings.push_back(unsafe(vm, Severity::error,
+                                  fmt::format("{} has cache='unsafe' on {}: flushes are ignored, "
+                                              "so acknowledged writes are lost if the host fails",
+                                              vm.name, name),
+                                  fix_remedy(vm)));
     }
     for (const char* policy : {"error_policy", "rerror_policy"}) {
         const std::string_view value = driver->get(policy);
         if (value == "ignore") {
-            findings.push_back(
-                unsafe(vm, Severity::error,
-                       fmt::format("{} has {}='ignore' on {}: what it writes or reads while its "
-                                   "LUN moves is lost, and it does not learn of it",
-                                   vm.name, policy, name),
-                       fix_remedy(vm)));
+            findings.push_back(unsafe(
+                vm, Severity::error,
+                fmt::format("{} has {}='ignore' on {}: I/O fails silently while its LUN moves",
+                            vm.name, policy, name),
+                fix_remedy(vm)));
         } else if (value == "report" || value == "enospace") {
             findings.push_back(
                 unsafe(vm, Severity::warning,
                        fmt::format("{} has {}='{}' on {}: an outage of its LUN reaches it as an "
-                                   "I/O error, and most file systems can then only be read",
+                                   "I/O error, and most file systems then become read-only",
                                    vm.name, policy, value, name),
                        fix_remedy(vm)));
         }
@@ -189,8 +187,8 @@ std::vector<Finding> check_initiator(const Topology& topology, const Vm& vm, con
                             "after {} s (replacement_timeout); a LUN may need {} s to move",
                             vm.name, lun.name, waits, needed),
                 fmt::format("Write \"node.session.timeo.replacement_timeout = {}\" into "
-                            "/etc/iscsi/iscsid.conf on every host, and log in anew; -1 waits for "
-                            "ever.",
+                            "/etc/iscsi/iscsid.conf on every host, and log in again; -1 disables "
+                            "the timeout.",
                             std::max<std::int64_t>(needed, 300))));
         }
     }

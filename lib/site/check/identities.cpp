@@ -29,7 +29,7 @@ public:
         const auto [owner, first] = owners_.emplace(value, path);
         if (!first) {
             findings_.push_back({"duplicate-identity", Severity::error, path,
-                                 fmt::format("the {} \"{}\" is used by {} already", what_,
+                                 fmt::format("the {} \"{}\" is used by {} as well", what_,
                                              printable(value, longest_shown), owner->second),
                                  remedy_});
         }
@@ -88,8 +88,9 @@ void check_addresses(const Topology& topology, std::vector<Finding>& findings) {
 void check_storage(const Topology& topology, std::vector<Finding>& findings) {
     // Not iqn and LUN number: each LUN is a target of its own, because it moves by itself, and
     // whatever is under its iqn on a host is taken for its own.
-    Unique iqns("iqn", findings,
-                "Give each LUN its own iqn, whatever its LUN number: each is a target of its own.");
+    Unique iqns(
+        "iqn", findings,
+        "Give each LUN its own iqn, regardless of its LUN number: each LUN is a separate target.");
     Unique devices("DRBD device", findings);
     Unique ports("DRBD port", findings);
     Unique disks("backing device", findings);
@@ -121,7 +122,7 @@ void check_storage(const Topology& topology, std::vector<Finding>& findings) {
 
 /// Names that differ can still make one id in the cluster, where each may be there once only.
 void check_rendered_ids(const Topology& topology, std::vector<Finding>& findings) {
-    Unique ids("id", findings, "Rename one of them: both become a resource of that id.");
+    Unique ids("id", findings, "Rename one of them: both would get this resource ID.");
     for (const Node& node : topology.nodes) {
         ids.claim(node.remote ? node.name : "", fmt::format("/nodes/{}", node.name));
         for (const FenceDevice& device : fence_devices(topology, node)) {

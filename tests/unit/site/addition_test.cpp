@@ -117,7 +117,7 @@ TEST_F(Addition, says_what_is_missing) {
     wish.ip = "";
     refused("--ip is missing");
     wish = {.name = "red", .home = "rz2", .ip = {}, .disks = {}};
-    refused("there is a LUN red already");
+    refused("LUN red already exists");
     wish = {.name = "green", .home = "rz3", .ip = {}, .disks = {}};
     refused("there is no site \"rz3\"");
     wish = {.name = "green", .home = "rz2", .ip = "10.77.2.103", .disks = {"sdx"}};
@@ -185,7 +185,7 @@ TEST_F(VolumeAddition, says_what_is_missing) {
     topology.luns.front().volumes.front().number = 1;
     refused("make another LUN");
     topology.luns.front().volumes.front().name = "data";
-    refused("has a volume data already, of 64 MiB");
+    refused("already has a volume data of 64 MiB");
 }
 
 TEST_F(Addition, a_vm_is_at_home_where_its_lun_is) {
