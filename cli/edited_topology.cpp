@@ -3,6 +3,7 @@
 #include "cli/commands.hpp"
 
 #include <twinsite/base/file.hpp>
+#include <twinsite/base/format_version.hpp>
 #include <twinsite/config/topology_file.hpp>
 #include <twinsite/site/check.hpp>
 
@@ -57,10 +58,21 @@ std::string journal_entry(const Options& options, const std::string& text) {
     return fmt::format("twinsite {}\n{}", options.command_line, text);
 }
 
+/// Without its version line.
+Result<std::string> read_topology_journal(const Options& options) {
+    const std::string text = TRY(read_file(journal_file(options), 2 * largest_file));
+    return std::string(TRY(skip_version_line(text, journal_file(options))));
+}
+
 } // namespace
 
+Status check_journal_version(const Options& options) {
+    const auto entry = read_topology_journal(options);
+    return !entry && is_newer_format(entry.error()) ? fail(entry.error()) : Status();
+}
+
 bool is_unfinished(const Options& options) {
-    const auto entry = read_file(journal_file(options), 2 * largest_file);
+    const auto entry = read_topology_journal(options);
     const auto text = entry ? read_file(options.topology, largest_file) : entry;
     return text && *entry == journal_entry(options, *text);
 }
@@ -107,6 +119,7 @@ Result<std::string> put_preview(const std::string& name, const std::string& text
 
 Result<Options> put_topology(const Options& options, const std::string& text, bool for_good) {
     Options next = options;
+    TRY(check_journal_version(options));
     if (for_good) {
         TRY(replace_file(journal_file(options), journal_entry(options, text), 0600));
         TRY(rewrite_file(options.topology, text));
@@ -117,7 +130,7 @@ Result<Options> put_topology(const Options& options, const std::string& text, bo
 }
 
 Exit add_and_deploy(const Options& options, const Edit& edit, bool yes,
-                    std::vector<std::string> use_disks) {
+                    std::vector<std::string> use_disks, DeployUntil stage) {
     const auto edited = edit_topology(options.topology, edit);
     const auto preview = edited.and_then(
         [&](const EditedTopology& after) { return put_topology(options, after.text, false); });
@@ -129,7 +142,8 @@ Exit add_and_deploy(const Options& options, const Edit& edit, bool yes,
         return {};
     };
     return run_deploy(*preview,
-                      {.use_disks = std::move(use_disks), .yes = yes, .commit_addition = commit});
+                      {.use_disks = std::move(use_disks), .yes = yes, .commit_addition = commit},
+                      stage);
 }
 
 Exit finish_addition(const Options& options, std::vector<std::string> use_disks) {

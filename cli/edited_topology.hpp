@@ -2,6 +2,7 @@
 #pragma once
 
 #include "cli/command.hpp"
+#include "cli/setup/stages.hpp"
 
 #include <twinsite/base/result.hpp>
 
@@ -36,7 +37,8 @@ Result<std::string> put_preview(const std::string& name, const std::string& text
 /// EDIT, and then a deployment of what is new; without YES both are only shown. The file stays as
 /// it is when the machines are not fit for it. USE_DISKS: as DeployOptions'.
 Exit add_and_deploy(const Options& options, const Edit& edit, bool yes,
-                    std::vector<std::string> use_disks = {});
+                    std::vector<std::string> use_disks = {},
+                    DeployUntil stage = DeployUntil::running);
 /// The rest of one that is_unfinished().
 Exit finish_addition(const Options& options, std::vector<std::string> use_disks = {});
 
@@ -44,5 +46,8 @@ Exit finish_addition(const Options& options, std::vector<std::string> use_disks 
 /// instead of finding that what it adds exists, or that what it removes does not.
 bool is_unfinished(const Options& options);
 void mark_finished(const Options& options);
+/// Error protocol: a newer release has recorded an unfinished command. That record is never
+/// changed.
+Status check_journal_version(const Options& options);
 
 } // namespace twinsite::cli
