@@ -48,6 +48,9 @@ Exit carry_out(const CLI::App& app, const Arguments& arguments) {
     if (!lock) {
         return report(options, lock.error(), Exit::findings);
     }
+    if (const auto journal = locks ? check_journal_version(options) : Status{}; !journal) {
+        return report(options, journal.error(), Exit::findings);
+    }
     const Exit exit = arguments.action();
     if (exit == Exit::fine) {
         mark_finished(options);
