@@ -159,6 +159,7 @@ void scale_luns(Miniature& small) {
         }
         lun.mirror.drbd = "8.4";
         lun.mirror.paths.clear();
+        lun.mirror.secret_file.clear();
         site::Target open;
         open.iqn = lun.target.iqn;
         if (lun.target != open || !lun.second_address.ip.empty()) {

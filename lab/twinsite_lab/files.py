@@ -143,6 +143,8 @@ def lay_out_etc(layout, twinsite, empty, real=None):
         write(etc / bmc.SECRET_FILE.removeprefix("/etc/"), bmc.PASSWORD + "\n", 0o600)
     for name in layout.vms:
         write(etc / "twinsite" / "vm" / f"{name}.xml", guest_xml(layout, name, real))
+    if layout.vms:
+        run(twinsite, "--topology", layout.path, "vm", "fix", "--all", "--vm-config-dir", etc / "twinsite" / "vm", "--yes")
     if empty:
         return
     # At real-time priority its main thread, when it spins, keeps its own network's threads from a node's one CPU.
