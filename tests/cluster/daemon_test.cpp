@@ -42,7 +42,7 @@ EventResult things_vanish(Stage& stage) {
     }
     await_home(script, seconds(120));
     script.run(host,
-               "grep -q 'Pacemaker was told' /lab/own/twinsited.log && crm_resource --cleanup");
+               "grep -q 'Pacemaker was notified' /lab/own/twinsited.log && crm_resource --cleanup");
     must_not_be_fenced(script, before);
     script.must_not_restart();
     return script.done();

@@ -44,7 +44,7 @@ void await_one_disk(Script& script) {
 
 EventResult move_is_interrupted(Stage& stage) {
     Script script(stage);
-    must_be_refused(script, "move disk rosa --to blue", "blau lives on");
+    must_be_refused(script, "move disk rosa --to blue", "blau uses");
     for (const char* step : move_steps) {
         interrupt(script, move_rosa(script), step, "kill -9 $1", "exit -9");
         await_one_disk(script);

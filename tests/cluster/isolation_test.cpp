@@ -49,7 +49,7 @@ EventResult excavator(Stage& stage, bool witness_too) {
     const auto before = boots(stage);
     const double bound = number_behind(
         script.run(stage.plan().node_names.front(), "twinsite whatif --fail link || true"),
-        "has ended itself ");
+        "self-fences within ");
     script.must(bound > 0, "whatif tells no bound");
     for (const std::string& node : stage.plan().node_names) {
         const std::string found = script.run(node, "twinsite check --live || true");
@@ -60,7 +60,7 @@ EventResult excavator(Stage& stage, bool witness_too) {
         stage.plan().node_names.front(),
         "sed -i.kept s/SBD_WATCHDOG_TIMEOUT=10/SBD_WATCHDOG_TIMEOUT=5/ /etc/default/sbd; "
         "twinsite check --live; mv /etc/default/sbd.kept /etc/default/sbd");
-    script.must(short_of_time.find("sbd distrusts a quorum") != std::string::npos,
+    script.must(short_of_time.find("sbd stops monitoring") != std::string::npos,
                 "check --live does not see sbd's short timeout: " + short_of_time);
     if (witness_too) {
         script.must(script.lab().cut({"witness", loser}), "cut the witness from the losing site");

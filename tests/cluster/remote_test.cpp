@@ -193,13 +193,13 @@ EventResult one_site_takes_over(Stage& stage) {
         if (stage.heard_on("blau") != "rz2-c") {
             return "it ran";
         }
-        return stage.lab().on("rz1-a", "twinsite status | grep 'what ran on rz2-c waits'")
+        return stage.lab().on("rz1-a", "twinsite status | grep 'until rz2-c is fenced'")
                    ? ""
                    : "status does not say so";
     };
     // Longer than Pacemaker pauses between two tries to connect.
     script.must(stage.hold(seconds(120), blau_waits), "the remote node's guest waits");
-    type(script, "twinsite status | grep -A1 'what ran on rz2-c waits'");
+    type(script, "twinsite status | grep -A1 'until rz2-c is fenced'");
     power_all(script, {"rz2-c"}, "off");
     type(script, "twinsite go-live --without rz2-c --yes");
     script.await(seconds(180), "all guests count in rz1", [&] { return missing_in(stage, "rz1"); });

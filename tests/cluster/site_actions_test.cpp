@@ -80,7 +80,7 @@ EventResult move_there_and_back(Stage& stage) {
     await_home(script, seconds(120));
     must_refuse(script, cast.other_node,
                 fmt::format("twinsite move vm {} --to {} --yes", guest, cast.other), 1,
-                "moved alone it would lose its data");
+                "would put its data at risk");
     script.tell(script.run(
         cast.other_node,
         fmt::format("twinsite move vm {} --to {} --with-lun --yes --wait 180", guest, cast.other),

@@ -47,7 +47,7 @@ EventResult backups(Stage& stage) {
     script.must(before <= restored && restored <= after,
                 fmt::format("write {} was restored, not one of {} to {}", restored, before, after));
     must_be_refused(script, "restore rosa --from" + to, "stop it first");
-    must_be_refused(script, "restore rosa --to red/rot --from" + to, "rot lives on");
+    must_be_refused(script, "restore rosa --to red/rot --from" + to, "rot uses");
 
     type(script,
          "twinsite snapshot create red monday && twinsite snapshot remove red monday --yes");

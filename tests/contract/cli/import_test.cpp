@@ -65,7 +65,7 @@ TEST_F(Import, takes_a_cib_from_standard_input) {
     const auto piped = run_twinsite({"import", "--cib", "-"}, hand_written());
     EXPECT_EQ(piped.out, import_text(hand_written()).out);
     EXPECT_NE(piped.out, "");
-    EXPECT_THAT(run_twinsite({"import", "--cib", "-"}).err, HasSubstr("no well-formed XML"));
+    EXPECT_THAT(run_twinsite({"import", "--cib", "-"}).err, HasSubstr("not well-formed XML"));
 }
 
 TEST_F(Import, reads_files_as_editors_save_them) {
@@ -310,7 +310,7 @@ TEST_F(Import, one_cause_is_one_line_with_all_that_it_is_about) {
 TEST_F(Import, what_check_would_refuse_is_said) {
     const auto run = import_text(hand_written_with("value=\"keller\"", "value=\"our cluster\""));
     EXPECT_EQ(run.exit_code, 1);
-    EXPECT_THAT(run.err, HasSubstr("/cluster: \"our cluster\" is no usable name"));
+    EXPECT_THAT(run.err, HasSubstr("/cluster: \"our cluster\" is not a valid name"));
 }
 
 TEST_F(Import, files_that_drbd_includes_are_read) {
@@ -354,8 +354,8 @@ TEST_F(Import, two_mirrors_of_one_drbd_resource) {
 
 TEST_F(Import, bad_input_is_a_sentence_and_exit_2) {
     const std::map<std::string, std::string> cases{
-        {"", "no well-formed XML"},
-        {"<cib", "no well-formed XML"},
+        {"", "not well-formed XML"},
+        {"<cib", "not well-formed XML"},
         {"<html/>", "no CIB"},
         {"<cib validate-with=\"pacemaker-3.9\"/>", "no configuration with nodes and resources"},
         {hand_written_with("pacemaker-3.9", "pacemaker-0.6"), "\"pacemaker-0.6\" is too old"},

@@ -74,7 +74,7 @@ TEST_F(LiveMirror, drbd_would_go_on_writing_alone) {
 
 TEST_F(LiveMirror, drbd_does_not_answer) {
     const auto run = check("echo 'Connection to the kernel failed' >&2; exit 20\n");
-    EXPECT_THAT(run.out, HasSubstr("it is unknown which options DRBD runs red with"));
+    EXPECT_THAT(run.out, HasSubstr("cannot read the running DRBD options of red"));
 }
 
 TEST_F(LiveMirror, a_node_without_copies_has_nothing_to_ask) {
@@ -103,7 +103,7 @@ TEST_F(LiveMirror, vm_config_missing) {
 }
 
 TEST_F(LiveMirror, fencing_secret_missing) {
-    const std::string says = "rz1-a cannot switch off the hosts whose PDU or BMC has this password";
+    const std::string says = "rz1-a cannot fence the hosts whose PDU or BMC uses this password";
     const auto check = [&](const std::string& prepare) {
         return script_in_root("cd /files; hostname rz1-a; mkdir -p /etc/twinsite\n"
                               "for pdu in pdu-rz1 pdu-rz2; do\n"
@@ -143,7 +143,7 @@ TEST_F(OwnCorosync, is_held_against_what_the_topology_renders) {
               {"sed -i 's/wait_for_all: 0/auto_tie_breaker: 1/' $conf", "has auto_tie_breaker"},
               {"sed -i '/crypto/d' $conf", "[corosync-not-encrypted]"},
               {"rm -f $key", "[corosync-key-missing]"},
-              {"chmod 444 $key", "can be read by others"}};
+              {"chmod 444 $key", "readable by users other than root"}};
     for (const auto& each : cases) {
         EXPECT_THAT(check_after(each.prepare).out, HasSubstr(each.says)) << each.prepare;
     }

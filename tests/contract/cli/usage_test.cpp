@@ -47,8 +47,8 @@ TEST_F(Usage, check_says_what_it_did_not_look_at) {
     const auto here = with_topology(topology, {"check"});
     EXPECT_EQ(here.exit_code, 0) << here.out;
     EXPECT_THAT(here.out, HasSubstr("domain XMLs not compared: this host is called \""));
-    EXPECT_THAT(here.out, HasSubstr("which is no node of the topology"));
-    EXPECT_THAT(here.out, Not(HasSubstr("nothing to complain about")));
+    EXPECT_THAT(here.out, HasSubstr("which is not a node in the topology"));
+    EXPECT_THAT(here.out, Not(HasSubstr("no problems found")));
     const auto json = with_topology(topology, {"check", "--output", "json"});
     EXPECT_THAT(json.out, HasSubstr("\"domain XMLs not compared: this host"));
     for (const char* vm : {"rot", "rosa", "blau", "cyan"}) {
@@ -57,7 +57,7 @@ TEST_F(Usage, check_says_what_it_did_not_look_at) {
     const auto compared =
         with_topology(topology, {"check", "--vm-config-dir", scratch.path().string()});
     EXPECT_THAT(compared.out, Not(HasSubstr("not compared")));
-    EXPECT_THAT(compared.out, HasSubstr("nothing to complain about"));
+    EXPECT_THAT(compared.out, HasSubstr("no problems found"));
 }
 
 TEST_F(Usage, findings_are_exit_1) {

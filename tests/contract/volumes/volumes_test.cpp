@@ -131,7 +131,7 @@ TEST_F(VolumeCommands, what_has_changed_the_topology_goes_on_when_it_is_run_agai
         twice lun add green --home rz1 --size-mib 32 --ip 10.77.2.103
         twinsite lun add green --home rz2 --size-mib 32 --ip 10.77.2.104 --yes; true)");
     EXPECT_EQ(said, "half done, done\nhalf done, done\nhalf done, done\n"
-                    "twinsite: there is a LUN green already\n");
+                    "twinsite: LUN green already exists\n");
 }
 
 TEST_F(VolumeCommands, a_refused_addition_leaves_the_topology_as_it_was) {
@@ -155,7 +155,8 @@ TEST_F(VolumeCommands, nodes_come_in_pairs_and_none_is_replaced_that_may_have_th
         ! grep -e -c\" /etc/twinsite/topology.json)");
     EXPECT_THAT(said, HasSubstr("keep-home"));
     EXPECT_THAT(said, HasSubstr("rz2-c$ write /etc/corosync/authkey"));
-    EXPECT_THAT(said, HasSubstr("red is promoted nowhere, so the old disks of rz2-a may have"));
+    EXPECT_THAT(said,
+                HasSubstr("red is not promoted on any node, so the old disks of rz2-a may have"));
 }
 
 TEST_F(VolumeCommands, vms_keep_the_disk_that_gets_a_name) {
@@ -170,10 +171,10 @@ TEST_F(VolumeCommands, status_names_nodes_with_other_files_when_it_is_asked_to) 
     const std::string said = run("echo >> /nodes/rz2-b/twinsite/topology.json\n"
                                  "twinsite status > /out; grep -c configuration-differs /out\n"
                                  "twinsite status --nodes; true");
-    EXPECT_THAT(said, HasSubstr("rz2-b has not the files of this host: "
+    EXPECT_THAT(said, HasSubstr("files on rz2-b differ from those on this host: "
                                 "/etc/twinsite/topology.json [configuration-differs]"));
     EXPECT_THAT(said, ::testing::StartsWith("0\n"));
-    EXPECT_THAT(said, Not(HasSubstr("rz1-b has not the files")));
+    EXPECT_THAT(said, Not(HasSubstr("files on rz1-b differ")));
 }
 
 } // namespace

@@ -115,10 +115,11 @@ TEST_F(Surroundings, a_thin_pool_is_shown_before_and_when_it_is_full) {
     expect("promote", 0);
     expect("monitor", 8);
     write("/dev/drbd0", 17);
-    EXPECT_THAT(Pair::agent("monitor").out, HasSubstr("the thin pool below is filling up (data 8"));
+    EXPECT_THAT(Pair::agent("monitor").out,
+                HasSubstr("the underlying thin pool is filling up (data 8"));
     expect("monitor", 191);
     sh("dd if=/dev/urandom of=/dev/drbd0 bs=256k seek=68 count=9 oflag=direct");
-    EXPECT_THAT(Pair::agent("monitor").out, HasSubstr("THE THIN POOL BELOW IS NEARLY FULL"));
+    EXPECT_THAT(Pair::agent("monitor").out, HasSubstr("the underlying thin pool is NEARLY FULL"));
     // Past its end: this side's disk fails, DRBD detaches it, the load goes on on the peer's copy.
     const auto over = sh("dd if=/dev/urandom of=/dev/drbd0 bs=1M seek=20 count=4 oflag=direct");
     EXPECT_EQ(over.code, 0) << over.out;

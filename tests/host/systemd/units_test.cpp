@@ -159,13 +159,14 @@ TEST_F(Arbitrated, the_arbiter_votes_before_pacemaker_starts_and_is_replaced_whe
     EXPECT_THAT(type("! /usr/libexec/twinsite/twinsite-arbiter /no/such/file 2>&1"),
                 ::testing::HasSubstr("another arbiter is already running"));
 
-    type("systemctl kill -s STOP twinsite-arbiter; twinsite status | grep 'arbiter DOES NOT'");
+    type(
+        "systemctl kill -s STOP twinsite-arbiter; twinsite status | grep 'arbiter IS UNREACHABLE'");
     await("journalctl -u twinsite-arbiter | grep 'Watchdog timeout'");
-    await("twinsite status | grep 'the witness answers'");
+    await("twinsite status | grep 'the witness is reachable'");
 
     type(R"(cd /etc/twinsite; sed -i 's,/host\.,/stranger.,' topology.json
             systemctl restart twinsite-arbiter)");
-    EXPECT_THAT(type("twinsite status | grep 'the witness DOES NOT ANSWER'"),
+    EXPECT_THAT(type("twinsite status | grep 'the witness IS UNREACHABLE'"),
                 ::testing::HasSubstr("certificate"));
 }
 

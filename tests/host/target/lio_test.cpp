@@ -313,7 +313,8 @@ TEST_F(Lio, a_thin_pool_below_a_lun_is_watched) {
         "qemu-io -d unmap -f raw -c 'discard 0 17M' iscsi://127.0.0.1/$OCF_RESKEY_iqn/0 >/dev/null;"
         "act stop; left; dmsetup status thin");
     EXPECT_THAT(results_in(out), HasSubstr("start=0\nmonitor=0\n1\n"));
-    EXPECT_THAT(out, HasSubstr("ocf-exit-reason:LUN 0: the thin pool below is filling up (data 8"));
+    EXPECT_THAT(out,
+                HasSubstr("ocf-exit-reason:LUN 0: the underlying thin pool is filling up (data 8"));
     EXPECT_THAT(out, HasSubstr("\nmonitor=190\nmonitor=0\nstop=0\n"));
     EXPECT_THAT(out, HasSubstr("0 81920 thin 0 ")) << "the discard frees all sectors";
 }

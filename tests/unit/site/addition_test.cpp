@@ -56,16 +56,16 @@ TEST_F(Addition, a_node_never_inherits_what_switches_another_one_off) {
     }
     const std::vector<std::pair<std::string, std::string>> cases{
         {"x like=rz1-b addr=b", "outlet=PDU:OUTLET for each power supply"},
-        {"x like=rz1-a addr=b outlet=p:2", "give bmc=ADDRESS"},
+        {"x like=rz1-a addr=b outlet=p:2", "specify bmc=ADDRESS"},
         {"x like=rz1-b addr=b outlet=p:2 bmc=c", "has no BMC"},
         {"x like=rz1-b addr=b outlet=2", "not of the form PDU:OUTLET"},
         {"x like=rz1-b outlet=p:2", "one addr=ADDRESS for each of a"},
         {"x like=rz9", "x: like=NODE"},
         {"x like=rz1-a like=rz1-b", "like= twice"},
         {"x adr=b", "addr"},
-        {"like=rz1-b x", "name comes before"},
-        {"rz1-a like=rz1-b", "there is a node rz1-a already"},
-        {"x like=rz1-b addr=b outlet=p:2 x", "there is a node x already"}};
+        {"like=rz1-b x", "name must precede "},
+        {"rz1-a like=rz1-b", "the node rz1-a already"},
+        {"x like=rz1-b addr=b outlet=p:2 x", "the node x already"}};
     for (const auto& [arguments, reason] : cases) {
         const auto nodes = new_nodes(topology, split(arguments));
         ASSERT_FALSE(nodes) << arguments;
