@@ -32,7 +32,7 @@ protected:
             qemu-img convert -O qcow2 image.raw ./a:b,c.qcow2
             adds() { twinsite vm add db "$@" --yes >out 2>&1 || true; grep -q '"vm_db"' /cib.xml; }
             refuses() { ! twinsite vm add db "${@:2}" --yes >out 2>&1 && grep -q -e "$1" out; }
-            trap 'cat out' EXIT
+            touch out; trap 'cat out' EXIT
             set -ex
             )sh" + script,
                                          scratch.path(), Milliseconds(400'000));
