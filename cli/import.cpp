@@ -51,7 +51,7 @@ Status read_sites(const std::vector<std::string>& words, site::ImportSources& so
 Result<std::string> as_utf8(std::string text, const fs::path& path) {
     if (text.starts_with("\xff\xfe") || text.starts_with("\xfe\xff")) {
         return fail(ErrorKind::invalid_config,
-                    fmt::format("{}: it is written in UTF-16; save it as UTF-8",
+                    fmt::format("{}: the file is encoded in UTF-16; save it as UTF-8",
                                 printable(path.string(), 200)));
     }
     constexpr std::string_view mark = "\xef\xbb\xbf";
@@ -100,7 +100,8 @@ private:
             return {};
         }
         if (seen_.size() > most_files) {
-            return fail(ErrorKind::invalid_config, "DRBD's files include too many others");
+            return fail(ErrorKind::invalid_config,
+                        "the DRBD configuration includes too many files");
         }
         std::string text = TRY(named ? read_input(path) : read_file(path));
         sources_.drbd.push_back({path.string(), TRY(as_utf8(std::move(text), path))});
@@ -163,15 +164,15 @@ void note_where_things_run(const site::ClusterState& state, site::ImportSources&
 Result<site::Xml> read_cib_file(const std::string& file) {
     const auto text = TRY(read_input(file, largest_cib));
     if (text.starts_with("BZh") || text.starts_with("\x1f\x8b")) { // Pacemaker's pe-input-N.bz2
-        return fail(ErrorKind::invalid_config,
-                    fmt::format("{}: it is compressed; unpack it first", printable(file, 200)));
+        return fail(
+            ErrorKind::invalid_config,
+            fmt::format("{}: the file is compressed; unpack it first", printable(file, 200)));
     }
     auto cib = cluster::parse_cib(text);
     return cib ? std::move(cib)
-               : fail(cib.error().kind,
-                      fmt::format("{}: {}; take it with \"cibadmin --query\" or \"pcs cluster cib "
-                                  "FILE\"",
-                                  printable(file, 200), cib.error().message));
+               : fail(cib.error().kind, fmt::format("{}: {}; export the CIB with \"cibadmin "
+                                                    "--query\" or \"pcs cluster cib FILE\"",
+                                                    printable(file, 200), cib.error().message));
 }
 
 /// Where FINDING is: of a key that is missing, where it should be.
@@ -248,7 +249,7 @@ Exit print(const Options& options, site::Imported& imported) {
     print_json(topology);
     const std::size_t causes = print_grouped(imported.findings); // stdout is the file
     fmt::print(stderr,
-               "twinsite: {} LUN(s), {} VM(s), {} PDU(s) placed; {} thing(s) to look at above, "
+               "twinsite: {} LUN(s), {} VM(s), {} PDU(s) imported; review the {} note(s) above, "
                "then run \"twinsite check\"\n",
                imported.topology.luns.size(), imported.topology.vms.size(),
                imported.topology.pdus.size(), causes);

@@ -143,8 +143,8 @@ int run(const Description& description, int argc, const char* const* argv,
         last.note(action, code, given);
         return code;
     } catch (const std::exception& bug) {
-        return finish(Outcome::of(ExitCode::error,
-                                  fmt::format("a bug in {}: {}", description.name, bug.what())),
+        return finish(Outcome::of(ExitCode::error, fmt::format("internal error in {}: {}",
+                                                               description.name, bug.what())),
                       environment);
     }
 }

@@ -63,8 +63,7 @@ Environment LastParameters::completed(std::string_view action,
             all.try_emplace(fmt::format("{}{}", prefix, name), line.substr(equals + 1));
         }
     }
-    log::notice("{} was called without parameters: those that it was started with are taken",
-                action);
+    log::notice("{} was called without parameters: using those from the last start", action);
     return all;
 }
 
@@ -96,7 +95,7 @@ void LastParameters::keep(const Environment& environment) const {
         return replace_file(file_, text, private_mode);
     });
     if (!written) {
-        log::info("the parameters are not remembered: {}", written.error().message);
+        log::info("cannot save the parameters: {}", written.error().message);
     }
 }
 

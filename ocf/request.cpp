@@ -44,7 +44,7 @@ Status check_value(const Parameter& parameter, const std::string& value) {
         if (std::find(parameter.options.begin(), parameter.options.end(), value) ==
             parameter.options.end()) {
             return fail(ErrorKind::invalid_config,
-                        fmt::format("\"{}\" is none of {}", printable(value),
+                        fmt::format("\"{}\" is not one of {}", printable(value),
                                     join(parameter.options, ", ")));
         }
         return {};
@@ -71,7 +71,7 @@ Status take_parameter(Values& values, const Parameter& parameter, const std::str
     if (!lenient || parameter.identity) {
         return fail(error);
     }
-    log::warning("{}; going on with the default to stop the resource", error.message);
+    log::warning("{}; using the default to stop the resource", error.message);
     values.set(parameter.name, parameter.default_value);
     return {};
 }

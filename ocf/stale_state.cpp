@@ -215,8 +215,8 @@ Status RollCall::take(const Deadline& deadline) const {
             times[other] = since;
             continue;
         }
-        log::warning("Pacemaker believes in monitors on {0} that have not run since it booted: "
-                     "crm_resource --refresh --node {0}",
+        log::warning("Pacemaker lists monitors on {0} that have not run since it booted; it needs "
+                     "a reprobe: crm_resource --refresh --node {0}",
                      other);
         if (!TRY(is_repair_enabled(runner, "twinsite-auto-reprobe", deadline))) {
             continue;

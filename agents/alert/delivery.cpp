@@ -32,10 +32,9 @@ std::string subject(const Message& message) {
 
 process::Command mail(const Message& message, const std::string& address) {
     return {{"/usr/sbin/sendmail", "-i", "--", address},
-            fmt::format("To: {}\nSubject: {}\nMIME-Version: 1.0\n"
-                        "Content-Type: text/plain; charset=utf-8\n"
-                        "Content-Transfer-Encoding: 8bit\nAuto-Submitted: auto-generated\n\n"
-                        "{}.\n\n{}, told by {}.\n",
+            fmt::format("To: {}\nSubject: {}\nMIME-Version: 1.0\nContent-Type: text/plain; "
+                        "charset=utf-8\nContent-Transfer-Encoding: 8bit\nAuto-Submitted: "
+                        "auto-generated\n\n{}.\n\n{}, reported by {}.\n",
                         address, subject(message), one_line(message.sentence),
                         one_line(message.time), one_line(message.teller)),
             {}};
@@ -58,7 +57,7 @@ Result<process::Command> webhook(const Message& message, const std::string& file
     const std::string address(trim(TRY(read_secret_file(file))));
     if (!address.starts_with("https://") && !address.starts_with("http://")) {
         return fail(ErrorKind::invalid_config,
-                    fmt::format("the first line of {} is no address of a webhook", file));
+                    fmt::format("the first line of {} is not a webhook URL", file));
     }
     const nlohmann::json body{
         {"text", one_line(fmt::format("[{}] {}", message.cluster, message.sentence))}};
@@ -81,8 +80,8 @@ Result<process::Command> delivery(const Message& message, const std::string& rec
         return mail(message, recipient);
     }
     return fail(ErrorKind::invalid_config,
-                fmt::format("the recipient \"{}\" is neither a mail address nor a file with the "
-                            "address of a webhook: pcs alert recipient add ID value=...",
+                fmt::format("the recipient \"{}\" is neither an email address nor a file "
+                            "containing a webhook URL: pcs alert recipient add ID value=...",
                             printable(recipient)));
 }
 

@@ -40,7 +40,7 @@ std::optional<site::Topology> topology() {
     const std::string file = given.empty() ? "/etc/twinsite/topology.json" : given;
     auto loaded = config::load_topology(file);
     if (!loaded || !loaded->topology) {
-        log::info("without {}, nothing is told of LUNs and VMs away from home", file);
+        log::info("without {}, no alerts are sent for LUNs and VMs outside their home site", file);
         return {};
     }
     return std::move(loaded->topology);
@@ -76,7 +76,7 @@ Status tell(const std::string& local) {
     const auto command = TRY(alert::delivery(message, environment("CRM_alert_recipient")));
     const auto sent = runner.run_ok(command, deadline);
     if (!sent) {
-        return fail(sent.error().in(fmt::format("nobody was told that \"{}\"", *sentence)));
+        return fail(sent.error().in(fmt::format("failed to deliver the alert \"{}\"", *sentence)));
     }
     log::info("told: {}", *sentence);
     return {};
@@ -93,7 +93,7 @@ int main() {
         }
         return told ? EXIT_SUCCESS : EXIT_FAILURE;
     } catch (const std::exception& bug) {
-        log::error("a bug in the alert agent: {}", bug.what());
+        log::error("internal error in the alert agent: {}", bug.what());
         return EXIT_FAILURE;
     }
 }

@@ -78,7 +78,7 @@ std::string capitalised(std::string text) {
 
 std::optional<std::string> about_node(const Event& event) {
     if (event.description == "member") {
-        return fmt::format("{} is back in the cluster", event.node);
+        return fmt::format("{} rejoined the cluster", event.node);
     }
     return event.description == "lost"
                ? std::optional(fmt::format("{} left the cluster", event.node))
@@ -93,11 +93,11 @@ std::optional<std::string> about_fencing(const Event& event) {
         return {}; // a fence device was registered
     }
     if (event.exit_code == 0) {
-        return fmt::format("{} was fenced ({}): what it ran starts elsewhere", event.node,
-                           event.task);
+        return fmt::format("{} was fenced ({}): its resources will be recovered on other nodes",
+                           event.node, event.task);
     }
-    return fmt::format("{} could not be fenced, and what it ran stays down until it is proven off: "
-                       "{}; see twinsite status",
+    return fmt::format("{} could not be fenced, and its resources stay down until it is confirmed "
+                       "to be off: {}; see twinsite status",
                        event.node, event.description);
 }
 
@@ -125,7 +125,7 @@ std::optional<std::string> about_resource(const Event& event, const site::Topolo
     const std::string name = capitalised(called(event.resource));
     const std::string& why = reason.empty() ? event.description : reason;
     if (is_degraded(event)) {
-        return fmt::format("{} works on {}, but needs attention: {}", name, event.node, why);
+        return fmt::format("{} is running on {}, but needs attention: {}", name, event.node, why);
     }
     if (is_failure(event)) {
         return event.task == "monitor" && !event.recurring
@@ -139,9 +139,10 @@ std::optional<std::string> about_resource(const Event& event, const site::Topolo
         return {};
     }
     return event.task == "promote"
-               ? fmt::format("LUN {} is written on {} now, away from its home {}",
+               ? fmt::format("LUN {} is now promoted on {}, outside its home site {}",
                              after(event.resource, site::mirror_id("")), event.node, home)
-               : fmt::format("{} runs on {} now, away from its home {}", name, event.node, home);
+               : fmt::format("{} is now running on {}, outside its home site {}", name, event.node,
+                             home);
 }
 
 } // namespace
@@ -150,7 +151,7 @@ Result<Event> read_event(const Environment& environment) {
     const std::string kind_name = environment("CRM_alert_kind");
     if (kind_name.empty()) {
         return fail(ErrorKind::invalid_config,
-                    "this is an alert agent: Pacemaker starts it (pcs alert create path=...)");
+                    "this alert agent must be run by Pacemaker (pcs alert create path=...)");
     }
     const auto number = [&](const char* name, std::int64_t otherwise) {
         return parse_integer(environment(name), INT_MIN, INT64_MAX).value_or(otherwise);
@@ -196,7 +197,7 @@ Result<std::string> reason_in(const Event& event, std::string_view status) {
             return action.attribute("exit-reason");
         }
     }
-    return fail(ErrorKind::not_found, "the failure is not in the status yet");
+    return fail(ErrorKind::not_found, "the failure is not yet recorded in the cluster status");
 }
 
 std::string failure_reason(const Event& event, process::CommandRunner& runner, Clock& clock,

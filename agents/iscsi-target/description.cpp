@@ -20,43 +20,44 @@ std::vector<Parameter> what_is_exported() {
          .identity = true},
         {.name = "luns",
          .shortdesc = "LUNs as NUMBER=PATH",
-         .longdesc = "The LUNs of the target, separated by blanks, each as NUMBER=PATH, for "
-                     "example \"0=/dev/drbd0 1=/dev/drbd1\". A path is a block device or a "
-                     "regular file. When they change while the target runs, the others go on.",
+         .longdesc =
+             "Space-separated list of LUNs, each as NUMBER=PATH, for example \"0=/dev/drbd0 "
+             "1=/dev/drbd1\". A path is a block device or a regular file. LUNs can be added to or "
+             "removed from a running target without interrupting the others.",
          .required = true,
          .reloadable = true},
         {.name = "read_only_luns",
-         .shortdesc = "Numbers of the LUNs that must not be written",
-         .longdesc = "Numbers, separated by blanks. A file as backing store can be read-only only "
-                     "together with allowed_initiators."},
+         .shortdesc = "Read-only LUNs",
+         .longdesc = "Space-separated list of LUN numbers. Exporting a file read-only requires "
+                     "allowed_initiators."},
         {.name = "portals",
          .shortdesc = "Addresses and ports as ADDRESS:PORT",
          .longdesc =
-             "Exactly these portals are opened, separated by blanks: 192.0.2.1:3260 or "
-             "[2001:db8::1]:3260; without a port 3260. Give the address that moves with the "
-             "target, and start that address first: the portal is opened last and closed first. "
-             "The default is every IPv4 address of the node, as with ocf:heartbeat:iSCSITarget; "
-             "then no other target on the node may use port 3260 of one address alone.",
+             "Space-separated list of portals to listen on, such as 192.0.2.1:3260 or "
+             "[2001:db8::1]:3260. The default port is 3260. Use the target's floating IP address "
+             "and start that address first; the portal is opened last and closed first. By default "
+             "the target listens on all IPv4 addresses, like ocf:heartbeat:iSCSITarget, and no "
+             "other target on the node can then bind port 3260 on a specific address.",
          .default_value = "0.0.0.0:3260"},
         {.name = "implementation",
          .type = Type::select,
-         .shortdesc = "What exports the target",
-         .longdesc =
-             "lio: the kernel's target, through configfs. tgt: the daemon tgtd, through its "
-             "control socket; it has to run already, and it keeps LUN 0 for itself. "
-             "Without it a start takes lio where the kernel has it, else tgt; the log says which.",
+         .shortdesc = "Target implementation",
+         .longdesc = "lio: the kernel target, managed through configfs. tgt: the tgtd daemon, "
+                     "managed through its control socket; it must already be running, and it "
+                     "reserves LUN 0. By default the agent uses lio if the kernel supports it and "
+                     "tgt otherwise, and logs its choice.",
          .options = {"lio", "tgt"}},
         {.name = "tgt_bstype",
          .type = Type::select,
-         .shortdesc = "How tgt reads and writes",
+         .shortdesc = "Backing store type for tgt",
          .longdesc = "tgt's backing store type.",
          .default_value = "rdwr",
          .options = {"rdwr", "aio"}},
         {.name = "tgt_bsoflags",
          .type = Type::select,
-         .shortdesc = "How tgt opens the path",
-         .longdesc = "Without it direct for a block device and sync for a file, so that what was "
-                     "acknowledged survives a power cut.",
+         .shortdesc = "Open flags for tgt",
+         .longdesc = "The default is direct for a block device and sync for a file, so that "
+                     "acknowledged writes survive a power failure.",
          .options = {"sync", "direct", "sync:direct"}},
     };
 }
@@ -65,38 +66,41 @@ std::vector<Parameter> who_may_log_in() {
     return {
         {.name = "allowed_initiators",
          .shortdesc = "Initiators that may log in",
-         .longdesc = "iSCSI names of initiators, separated by blanks. Without it every initiator "
-                     "that reaches the portal may log in."},
+         .longdesc = "Space-separated list of initiator names. By default, any initiator that can "
+                     "reach the portal may log in."},
         {.name = "incoming_username",
-         .shortdesc = "CHAP user that initiators log in with",
-         .longdesc = "With incoming_password_file: initiators have to authenticate by CHAP."},
+         .shortdesc = "CHAP user name for initiators",
+         .longdesc =
+             "Requires initiators to authenticate with CHAP. Set incoming_password_file as well."},
         {.name = "incoming_password_file",
          .shortdesc = "File with the CHAP password of the initiators",
-         .longdesc = "Its first line is the password. Only its owner may be able to read it."},
+         .longdesc = "The first line of the file is the password. The file must be readable only "
+                     "by its owner."},
         {.name = "outgoing_username",
-         .shortdesc = "CHAP user the target authenticates itself with",
-         .longdesc = "With outgoing_password_file, and only together with incoming_username: "
-                     "mutual CHAP."},
+         .shortdesc = "CHAP user name of the target",
+         .longdesc = "Enables mutual CHAP. Requires outgoing_password_file and incoming_username."},
         {.name = "outgoing_password_file",
          .shortdesc = "File with the CHAP password of the target",
-         .longdesc = "Its first line is the password. Only its owner may be able to read it."},
+         .longdesc = "The first line of the file is the password. The file must be readable only "
+                     "by its owner."},
         {.name = "initiator_credentials_file",
-         .shortdesc = "File with CHAP credentials of single initiators",
-         .longdesc =
-             "Lines \"INITIATOR USER PASSWORD [USER PASSWORD]\", the second pair for mutual CHAP; "
-             "they go before incoming_* and outgoing_*. Every initiator in it has to be among "
-             "allowed_initiators. Only its owner may be able to read it."},
+         .shortdesc = "File with per-initiator CHAP credentials",
+         .longdesc = "Each line has the form \"INITIATOR USER PASSWORD [USER PASSWORD]\"; the "
+                     "second pair is for mutual CHAP. These credentials override incoming_* and "
+                     "outgoing_*. Each initiator must be listed in allowed_initiators. The file "
+                     "must be readable only by its owner."},
         {.name = "session_limit",
          .type = Type::integer,
-         .shortdesc = "Sessions above this are reported as degraded",
+         .shortdesc = "Session count above which the target is degraded",
          .longdesc = "0: never.",
          .default_value = "0",
          .high = 65535},
         {.name = "pool_warn",
          .type = Type::integer,
-         .shortdesc = "Fill of a thin pool that is reported as degraded, percent",
-         .longdesc = "For a LUN on a thin-provisioned volume (dm-thin), when its pool's data or "
-                     "metadata reach it. For a LUN on a mirror the mirror's own pool_warn counts.",
+         .shortdesc = "Thin pool usage warning threshold, in percent",
+         .longdesc = "The target is reported as degraded when the data or metadata usage of a "
+                     "LUN's thin pool (dm-thin) reaches this value. For a mirrored LUN, the "
+                     "mirror's pool_warn applies instead.",
          .default_value = "80",
          .low = 1,
          .high = 100},
@@ -108,7 +112,7 @@ Parameter emulation(std::string name, std::string what) {
     return {.name = std::move(name),
             .type = Type::boolean,
             .shortdesc = std::move(what),
-            .longdesc = "Without it LIO's own default applies. tgt has no such switch."};
+            .longdesc = "If unset, LIO's default applies. Not supported by tgt."};
 }
 
 std::vector<Parameter> how_it_behaves() {
@@ -122,26 +126,30 @@ std::vector<Parameter> how_it_behaves() {
         emulation("emulate_caw", "Compare and write (ATS)"),
         emulation("emulate_write_cache", "Report a write cache"),
         {.name = "lun_attributes",
-         .shortdesc = "Further LIO attributes of every LUN",
-         .longdesc = "NAME=VALUE, separated by blanks: block_size, emulate_fua_write, emulate_pr, "
-                     "emulate_tas, emulate_tpws, enforce_pr_isids, is_nonrot, "
-                     "max_unmap_block_desc_count, max_unmap_lba_count, max_write_same_len, "
-                     "optimal_sectors, queue_depth, unmap_granularity, "
-                     "unmap_granularity_alignment, unmap_zeroes_data."},
+         .shortdesc = "Additional LIO attributes for all LUNs",
+         .longdesc =
+             "Space-separated list of NAME=VALUE pairs: block_size, emulate_fua_write, emulate_pr, "
+             "emulate_tas, emulate_tpws, enforce_pr_isids, is_nonrot, max_unmap_block_desc_count, "
+             "max_unmap_lba_count, max_write_same_len, optimal_sectors, queue_depth, "
+             "unmap_granularity, unmap_granularity_alignment, unmap_zeroes_data. For block "
+             "devices, emulate_fua_write defaults to 0, so initiators use cache flushes; LIO "
+             "ignores the FUA bit on devices that do not support it."},
         {.name = "session_parameters",
          .shortdesc = "iSCSI session parameters",
-         .longdesc = "KEY=VALUE, separated by blanks, with RFC 7143's keys: DataDigest, "
-                     "DefaultTime2Retain, DefaultTime2Wait, ErrorRecoveryLevel, FirstBurstLength, "
-                     "HeaderDigest, ImmediateData, InitialR2T, MaxBurstLength, MaxConnections, "
-                     "MaxOutstandingR2T, MaxRecvDataSegmentLength, MaxXmitDataSegmentLength."},
+         .longdesc =
+             "Space-separated list of KEY=VALUE pairs, with keys from RFC 7143: DataDigest, "
+             "DefaultTime2Retain, DefaultTime2Wait, ErrorRecoveryLevel, FirstBurstLength, "
+             "HeaderDigest, ImmediateData, InitialR2T, MaxBurstLength, MaxConnections, "
+             "MaxOutstandingR2T, MaxRecvDataSegmentLength, MaxXmitDataSegmentLength."},
         {.name = "alua_state",
          .type = Type::select,
          .shortdesc = "ALUA state of the LUNs",
-         .longdesc = "Without it LIO's default group (active/optimized) applies.",
+         .longdesc = "If unset, LIO's default group (active/optimized) is used. ALUA is always "
+                     "implicit: initiators cannot change the state.",
          .options = target::alua_states()},
         {.name = "iser",
          .type = Type::boolean,
-         .shortdesc = "Portals speak iSER too",
+         .shortdesc = "Enable iSER on the portals",
          .longdesc = "Needs an RDMA adapter and the kernel module ib_isert.",
          .default_value = "false"},
     };
@@ -151,10 +159,10 @@ std::vector<Parameter> what_it_looks_like() {
     return {
         {.name = "scsi_sn",
          .shortdesc = "Serial numbers of the LUNs",
-         .longdesc = "NUMBER=SERIAL, separated by blanks, or one serial when there is one LUN. By "
-                     "default a UUID made of the target's name and the LUN's number, so that it "
-                     "is the same on every node and never changes. The NAA name of a LUN follows "
-                     "from its serial.",
+         .longdesc = "Space-separated list of NUMBER=SERIAL pairs, or a single serial number if "
+                     "there is only one LUN. The default is a UUID derived from the target name "
+                     "and LUN number, so it is stable and identical on all nodes. A LUN's NAA "
+                     "identifier is derived from its serial number.",
          .unique_group = "scsi_sn"},
         {.name = "vendor_id",
          .shortdesc = "SCSI vendor id",
@@ -174,11 +182,10 @@ const ocf::Description& description() {
         ocf::Description made{
             .name = "iscsi-target",
             .shortdesc = "An iSCSI target with all its LUNs",
-            .longdesc =
-                "Exports one iSCSI target with all its LUNs, complete or not at all: initiators "
-                "never reach a portal whose target is not complete, so a guest sees a pause "
-                "instead of an error when the target moves. A LUN has the same identity on every "
-                "node. Needs neither targetcli nor portblock.",
+            .longdesc = "Exports an iSCSI target and all its LUNs as one resource. Initiators can "
+                        "connect only after the target is fully configured, so guests see a pause "
+                        "instead of an I/O error when it moves. Each LUN has the same identity on "
+                        "all nodes. Neither targetcli nor portblock is required.",
             .parameters = what_is_exported(),
             .actions = {{.name = "start", .timeout = 40},
                         {.name = "stop", .timeout = 60},

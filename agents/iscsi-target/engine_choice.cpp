@@ -64,7 +64,7 @@ Status EitherEngine::start(const target::Specification& wanted, const target::Pr
     }
     if (const auto noted = note_.write(preferred_.name()); !noted) {
         note_.forget(); // a full /run must not keep a LUN down: both engines are asked then
-        log::warning("what exports the target is not noted: {}", noted.error().message);
+        log::warning("cannot record the target implementation: {}", noted.error().message);
     }
     auto started = preferred_.start(wanted, progress);
     if (!started && started.error().kind == ErrorKind::invalid_config &&
@@ -78,8 +78,9 @@ Status EitherEngine::start(const target::Specification& wanted, const target::Pr
 Status EitherEngine::change_luns(const target::Specification& wanted, const Exported& found,
                                  const target::Progress& progress) {
     target::Engine* engine = noted();
-    return engine != nullptr ? engine->change_luns(wanted, found, progress)
-                             : fail(ErrorKind::conflict, "it is not noted what exports the target");
+    return engine != nullptr
+               ? engine->change_luns(wanted, found, progress)
+               : fail(ErrorKind::conflict, "the target implementation is not recorded");
 }
 
 Status EitherEngine::stop(std::string_view iqn, const target::Progress& progress) {

@@ -33,6 +33,9 @@ std::string warning_of(const std::string& path, const std::string& number, unsig
     if (auto noted = block::noted_warning(block::warning_folder, number); !noted.empty()) {
         return noted;
     }
+    if (block::facts_of(number).name.starts_with("drbd")) {
+        return {}; // the mirror agent applies its own threshold
+    }
     const auto pool = block::pool_below(path);
     if (!pool) {
         log::info("{}", pool.error().message);
@@ -45,7 +48,7 @@ std::string warning_of(const std::string& path, const std::string& number, unsig
 std::string look_for_errors(const std::vector<std::string>& names) {
     const auto errors = block::recent_errors(names, errors_count_for);
     if (!errors) {
-        log::info("whether there were I/O errors is not known: {}", errors.error().message);
+        log::info("cannot check for I/O errors: {}", errors.error().message);
         return {};
     }
     return errors->count == 0 ? std::string()
@@ -86,8 +89,8 @@ std::string LocalBackingWatch::replaced(const target::Specification& wanted) con
             const auto words = split(line);
             if (now && words.size() == 2 && words[0] == lun.path && words[1] != "?" &&
                 words[1] != *now) {
-                return fmt::format("LUN {}: another file is at {} since the start: what is written "
-                                   "now is lost with the next",
+                return fmt::format("LUN {}: {} was replaced after the target started; new writes "
+                                   "will be lost at the next start",
                                    lun.number, lun.path);
             }
         }
@@ -180,7 +183,7 @@ std::vector<target::Portal> absent_portals(const std::vector<target::Portal>& po
 
 Status LoginCheck::check(const target::Specification& wanted) {
     if (wanted.iser) {
-        log::debug("the portals speak iSER: no login is tried over TCP");
+        log::debug("skipping the TCP login check because the portals use iSER");
         return {};
     }
     for (const target::LoginRequest& request : target::login_requests(wanted)) {
@@ -189,7 +192,7 @@ Status LoginCheck::check(const target::Specification& wanted) {
             deadline_);
         if (!output) {
             return fail(output.error().in(
-                fmt::format("looking at LUN {} at {}", request.lun, request.portal)));
+                fmt::format("checking LUN {} at {}", request.lun, request.portal)));
         }
         if (!output->ok()) {
             return fail(output->exit_code == target::exit_unanswered ? ErrorKind::timeout

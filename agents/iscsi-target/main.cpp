@@ -88,8 +88,8 @@ bool free_mirrors(Assembly& assembly, const target::Specification& wanted) {
         }
         for (const std::string& name : block::remove_unused_mappings(
                  backing->device_number, assembly.runner, assembly.request.deadline)) {
-            log::warning("{} was mapped on {} and not in use: removed, so that the LUN can be "
-                         "exported; have LVM and multipathd leave the mirrors alone",
+            log::warning("removed the unused mapping {} on {} so that the LUN can be exported; "
+                         "configure LVM and multipathd to ignore DRBD devices",
                          name, lun.path);
             any = true;
         }

@@ -23,7 +23,8 @@ Status mark_read_only(Specification& specification, const std::string& text) {
                 return l.number == static_cast<std::uint64_t>(number);
             });
         if (lun == specification.luns.end()) {
-            return fail(ErrorKind::invalid_config, fmt::format("LUN {} is not among luns", number));
+            return fail(ErrorKind::invalid_config,
+                        fmt::format("LUN {} is not listed in luns", number));
         }
         lun->read_only = true;
     }
@@ -36,13 +37,12 @@ Status check_pairs(const ocf::Values& values) {
         const std::string file = fmt::format("{}_password_file", way);
         if (values.is_set(user) != values.is_set(file)) {
             return fail(ErrorKind::invalid_config,
-                        fmt::format("{} and {} belong together", user, file));
+                        fmt::format("{} and {} must be set together", user, file));
         }
     }
     if (values.is_set("outgoing_username") && !values.is_set("incoming_username")) {
-        return fail(ErrorKind::invalid_config,
-                    "outgoing_username needs incoming_username: a target authenticates itself "
-                    "only to an initiator that does");
+        return fail(ErrorKind::invalid_config, "outgoing_username requires incoming_username: "
+                                               "mutual CHAP needs credentials for both sides");
     }
     return {};
 }

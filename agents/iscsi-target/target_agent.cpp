@@ -41,8 +41,8 @@ void tell_of_unreadable_proof(const target::Specification& wanted) {
     }
     for (const std::string& user : users) {
         if (!user.empty() && !target::libiscsi_reads_proof(user)) {
-            log::warning("libiscsi, and so qemu, cannot log in with mutual CHAP where the target's "
-                         "user name is {}: it needs one of 2, 6, 10, 14 ... characters",
+            log::warning("libiscsi and qemu cannot use mutual CHAP with the target user name {}: "
+                         "its length must be 2, 6, 10, 14 ... characters",
                          user);
         }
     }
@@ -64,9 +64,9 @@ Outcome TargetAgent::monitor() {
         return Outcome::of(ExitCode::not_running);
     case Presence::foreign:
         // It is somebody else's; ours does not run. start refuses to touch it.
-        return Outcome::of(
-            ExitCode::not_running,
-            fmt::format("a target {} is there that is not ours: {}", wanted->iqn, found->detail));
+        return Outcome::of(ExitCode::not_running,
+                           fmt::format("target {} exists but is not managed by this agent: {}",
+                                       wanted->iqn, found->detail));
     case Presence::leftover: // it holds the device, so a stop has to come
         return Outcome::of(ExitCode::error, found->detail);
     case Presence::ours:
@@ -110,7 +110,7 @@ Outcome TargetAgent::judge(const target::Specification& wanted, const target::Ex
 std::vector<target::Portal> TargetAgent::absent(const target::Specification& wanted) {
     const auto addresses = adapters_.addresses.all();
     if (!addresses) {
-        log::info("whether the node has its portals' addresses is not known: {}",
+        log::info("cannot check whether this node has the portal addresses: {}",
                   addresses.error().message);
         return {};
     }
@@ -158,25 +158,25 @@ Outcome TargetAgent::start() {
               request_.values.is_set("implementation")
                   ? ""
                   : (adapters_.engine.name() == "lio"
-                         ? " (implementation is not set, and this kernel has it)"
+                         ? " (implementation is not set, and this kernel supports LIO)"
                          : " (implementation is not set, and this kernel has no LIO)"));
     if (adapters_.engine.name() == "lio") {
         tell_of_unreadable_proof(*wanted);
     }
-    adapters_.progress("looking at the result");
+    adapters_.progress("verifying the result");
     const auto after = adapters_.engine.observe(*wanted);
     if (!after) {
         return undone(wanted->iqn, Outcome::of(after.error()));
     }
     const auto all = after->presence == Presence::ours
                          ? target::differences(*wanted, *after)
-                         : std::vector<std::string>{"the target is not there"};
+                         : std::vector<std::string>{"the target does not exist"};
     if (!all.empty()) {
         return undone(wanted->iqn, differs(all));
     }
     adapters_.backing.remember(*wanted);
     for (const target::Portal& portal : absent(*wanted)) {
-        log::warning("{}: nobody can connect there until it has", absence_of(portal));
+        log::warning("{}; initiators cannot connect until it is added", absence_of(portal));
     }
     return Outcome::ok();
 }
@@ -208,14 +208,14 @@ Outcome TargetAgent::reload() {
         return Outcome::of(before.error());
     }
     if (before->presence != Presence::ours) {
-        return Outcome::of(ExitCode::not_running, "the target does not run");
+        return Outcome::of(ExitCode::not_running, "the target is not running");
     }
     static_cast<void>(adapters_.free_mirrors(target::missing_luns(*wanted, *before)));
     if (const auto changed = adapters_.engine.change_luns(*wanted, *before, adapters_.progress);
         !changed) {
         return Outcome::of(changed.error());
     }
-    adapters_.progress("looking at the result");
+    adapters_.progress("verifying the result");
     const auto after = adapters_.engine.observe(*wanted);
     if (!after) {
         return Outcome::of(after.error());
@@ -229,7 +229,7 @@ Outcome TargetAgent::reload() {
 
 Outcome TargetAgent::undone(const std::string& iqn, Outcome failure) {
     if (const auto stopped = adapters_.engine.stop(iqn, adapters_.progress); !stopped) {
-        failure.reason += "; and undoing it failed: " + stopped.error().message;
+        failure.reason += "; rollback also failed: " + stopped.error().message;
     }
     return failure;
 }

@@ -63,7 +63,7 @@ Result<FileDescriptor> WorkFiles::lock(Clock& clock, const Deadline& deadline) c
     if (!held && held.error().kind == ErrorKind::conflict) {
         return fail(
             ErrorKind::conflict,
-            fmt::format("another run of this agent is still at work on this target: {}", step()));
+            fmt::format("another operation on this target is still in progress: {}", step()));
     }
     return held;
 }
@@ -73,7 +73,7 @@ void WorkFiles::note(const std::string& step) const {
 }
 
 std::string WorkFiles::step() const {
-    return read_file(with(".step")).value_or("(no step was noted)");
+    return read_file(with(".step")).value_or("(no step recorded)");
 }
 
 void WorkFiles::forget_step() const {
@@ -105,8 +105,9 @@ ocf::Outcome run_worker(const ocf::Request& request, const Clock& clock,
         .environment = {{worker_variable, fmt::format("{}", its.count())}}};
     const auto output = runner.run(command, deadline);
     if (!output && output.error().kind == ErrorKind::timeout) {
-        return ocf::Outcome::of(ocf::ExitCode::error, fmt::format("{} hangs in the kernel at: {}",
-                                                                  request.action, files.step()));
+        return ocf::Outcome::of(
+            ocf::ExitCode::error,
+            fmt::format("{} is blocked in the kernel at: {}", request.action, files.step()));
     }
     if (!output) {
         return ocf::Outcome::of(output.error());

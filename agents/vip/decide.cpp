@@ -59,7 +59,8 @@ std::string reason_against(const Finding& finding, const Observation& observatio
         break;
     }
     if (finding.seen.duplicate) {
-        return fmt::format("another machine uses {}: the kernel found a duplicate", address);
+        return fmt::format("another host uses {}: the kernel detected a duplicate address",
+                           address);
     }
     if (finding.seen.scope == Scope::nowhere) {
         return fmt::format("{} has scope nowhere", address);
@@ -164,9 +165,9 @@ std::string reason_against_place(const Observation& observation) {
     if (observation.master.empty()) {
         return {};
     }
-    return fmt::format("interface {} is a port of {}, which takes every packet: put the address on "
-                       "{}",
-                       observation.interface->name, observation.master, observation.master);
+    return fmt::format(
+        "interface {} is a port of {}, which receives all its traffic: put the address on {}",
+        observation.interface->name, observation.master, observation.master);
 }
 
 Assessment assess(std::span<const WantedAddress> wanted, const Observation& observation) {
@@ -201,7 +202,7 @@ Status may_start(const Assessment& assessment, const Observation& observation) {
             const bool may_wait = finding.seen.prefix == finding.address.bits() &&
                                   is_loopback(observation, finding.seen.interface);
             return fail(ErrorKind::conflict,
-                        fmt::format("{} already and not by this resource: remove it there{}",
+                        fmt::format("{} but is not managed by this resource: remove it first{}",
                                     reason_against(finding, observation),
                                     may_wait ? ", or set lvs_support for an LVS real server" : ""));
         }
@@ -225,10 +226,11 @@ Result<std::vector<AssignedAddress>> complete(const Settings& settings,
         const auto prefix = TRY(prefix_for(wanted, observation));
         const bool ipv4 = wanted.address.family() == Family::ipv4;
         if (ipv4 && prefix < 31 && wanted.address == wanted.address.with_host_bits(prefix, true)) {
-            return fail(ErrorKind::invalid_config,
-                        fmt::format("{}/{} is the broadcast address of its network: nobody could "
-                                    "reach it",
-                                    wanted.address.text(), prefix));
+            return fail(
+                ErrorKind::invalid_config,
+                fmt::format(
+                    "{}/{} is the broadcast address of its network and would be unreachable",
+                    wanted.address.text(), prefix));
         }
         addresses.push_back({.interface = interface.index,
                              .address = wanted.address,

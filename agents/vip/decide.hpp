@@ -16,7 +16,7 @@ namespace twinsite::vip {
 /// What was seen, before and after an action.
 struct Observation {
     /// The interface the addresses belong on, or why there is none.
-    Result<network::Interface> interface = fail(ErrorKind::internal, "not looked");
+    Result<network::Interface> interface = fail(ErrorKind::internal, "not checked");
     std::vector<network::Interface> others; ///< those that hold one of the addresses, by index
     std::vector<network::AssignedAddress> addresses; ///< of the node, of the families wanted
     std::vector<network::Route> routes;              ///< asked for only when they matter

@@ -221,7 +221,7 @@ private:
             pending_ = claim;
         }
         if (answer.defend && may_defend) {
-            log::warning("{} is also used by {}: announcing that it is ours", claim.address.text(),
+            log::warning("{} is also used by {}: defending the address", claim.address.text(),
                          claim.by.text());
             send(claim.address);
         }
@@ -254,13 +254,14 @@ private:
 
     /// After a time in which we did not run: whoever answers now got the address meanwhile.
     bool still_ours() {
-        log::warning("this process was frozen: asking whether somebody else has the address now");
+        log::warning(
+            "this process was frozen: checking whether another host has taken over the address");
         const auto deadline = Deadline::after(clock_, Milliseconds(2000));
         const auto claim = segment_->probe(interface_, addresses_, own_, {}, deadline);
         if (!claim || !claim->has_value() || (*claim)->asks) {
             return true;
         }
-        log::error("{} answers for {}: giving it up", (*claim)->by.text(),
+        log::error("{} is using {}: releasing the address", (*claim)->by.text(),
                    (*claim)->address.text());
         for (const AssignedAddress& ours :
              present(*network_, duty_.record).value_or(duty_.record.addresses)) {
@@ -369,13 +370,13 @@ std::string to_text(const ConflictReport& report) {
 Result<ConflictReport> parse_report(std::string_view text) {
     const auto words = split(text);
     if (words.size() != 4) {
-        return fail(ErrorKind::protocol, "a conflict report makes no sense");
+        return fail(ErrorKind::protocol, "invalid conflict report");
     }
     const auto address = network::parse_ip_address(words[0]);
     const auto packets = parse_integer(words[2], 0, UINT32_MAX);
     const auto given_up = parse_boolean(words[3]);
     if (!address || !packets || !given_up) {
-        return fail(ErrorKind::protocol, "a conflict report makes no sense");
+        return fail(ErrorKind::protocol, "invalid conflict report");
     }
     return ConflictReport{.address = *address,
                           .by = printable(words[1]),

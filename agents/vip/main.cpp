@@ -67,16 +67,17 @@ Status enter_namespace(const ocf::Request& request, const std::string& name) {
     if (request.action == "stop") {
         return network::enter_network_namespace_of(*guard);
     }
-    return fail(ErrorKind::conflict,
-                fmt::format("network namespace {} was deleted, but lives on with the address",
-                            printable(name)));
+    return fail(
+        ErrorKind::conflict,
+        fmt::format("network namespace {} was deleted, but is still in use and holds the address",
+                    printable(name)));
 }
 
 ocf::Outcome without_namespace(const ocf::Request& request, const Error& error) {
     const bool gone = error.kind == ErrorKind::not_found;
     const bool impossible = error.kind == ErrorKind::invalid_config;
     if (impossible && request.action == "stop") {
-        log::warning("{}; nothing was started there, so nothing is stopped", error.message);
+        log::warning("{}; nothing was started there, so there is nothing to stop", error.message);
         return ocf::Outcome::ok();
     }
     if (gone && request.action == "stop") {

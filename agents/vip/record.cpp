@@ -57,7 +57,7 @@ std::string optional_text(const std::optional<IpAddress>& address) {
 }
 
 Status damaged() {
-    return fail(ErrorKind::protocol, "a line makes no sense");
+    return fail(ErrorKind::protocol, "invalid line");
 }
 
 Status take_interface(Record& record, const Words& words) {
@@ -213,7 +213,7 @@ std::optional<Record> RecordFile::read() const {
     }
     auto record = parse_record(*text);
     if (!record) {
-        log::warning("{} is damaged: {}; going by the parameters", path_.string(),
+        log::warning("{} is damaged: {}; using the resource parameters instead", path_.string(),
                      record.error().message);
         return std::nullopt;
     }

@@ -66,7 +66,8 @@ Status Release::add_by_parameters(Record& found, const std::optional<Record>& re
     const auto wanted = read_addresses(request_);
     if (!wanted) {
         if (!record) {
-            log::warning("{}; nothing was started, so nothing is stopped", wanted.error().message);
+            log::warning("{}; nothing was started, so there is nothing to stop",
+                         wanted.error().message);
         }
         return {};
     }
@@ -86,9 +87,9 @@ Status Release::add_by_parameters(Record& found, const std::optional<Record>& re
                          std::back_inserter(found.addresses),
                          [&](const auto& each) { return contains({finding.seen}, each); });
         } else {
-            log::warning("{}/{} is on interface {}, and not by this resource: left alone",
-                         finding.address.text(), finding.seen.prefix,
-                         name_of(seen, finding.seen.interface));
+            log::warning(
+                "{}/{} is on interface {} but is not managed by this resource: leaving it in place",
+                finding.address.text(), finding.seen.prefix, name_of(seen, finding.seen.interface));
         }
     }
     return {};
@@ -115,10 +116,10 @@ void Release::reset_connections(const Record& record) {
     for (const AssignedAddress& address : record.addresses) {
         const auto reset = network::reset_connections(address.address);
         if (!reset) {
-            log::warning("connections of {} stay until they time out: {}", address.address.text(),
-                         reset.error().message);
+            log::warning("connections to {} remain open until they time out: {}",
+                         address.address.text(), reset.error().message);
         } else if (*reset > 0) {
-            log::info("reset {} connections of {}", *reset, address.address.text());
+            log::info("reset {} connections to {}", *reset, address.address.text());
         }
     }
 }
@@ -139,9 +140,10 @@ Status Release::run() {
     }
     const auto left = TRY(ours());
     if (!left.addresses.empty()) {
-        return fail(ErrorKind::internal,
-                    fmt::format("{} is still there after its removal: somebody adds it again",
-                                left.addresses.front().address.text()));
+        return fail(
+            ErrorKind::internal,
+            fmt::format("{} is still present after removal: another program is adding it again",
+                        left.addresses.front().address.text()));
     }
     adapters_.guard.clear();
     adapters_.record.remove();

@@ -23,9 +23,9 @@ Error named(std::string_view parameter, const Error& error) {
 
 Status check_usable(const IpAddress& address) {
     const char* fault =
-        address.is_unspecified()   ? "means no address"
+        address.is_unspecified()   ? "is the unspecified address"
         : address.is_multicast()   ? "is a multicast address"
-        : address.is_mapped_ipv4() ? "is an IPv4 address in IPv6's form: give it in its own"
+        : address.is_mapped_ipv4() ? "is an IPv4-mapped IPv6 address: use IPv4 notation"
         : address == IpAddress(Family::ipv4, std::array<std::uint8_t, 4>{255, 255, 255, 255}.data())
             ? "is the broadcast address"
             : nullptr;
@@ -91,7 +91,7 @@ Status check_name(std::string_view parameter, std::string_view text, std::size_t
     if (odd || text.size() > limit) {
         return fail(ErrorKind::invalid_config,
                     fmt::format("parameter {}: \"{}\" {}", parameter, printable(text),
-                                odd ? "contains blanks or slashes"
+                                odd ? "contains spaces or slashes"
                                     : fmt::format("is longer than {} characters", limit)));
     }
     return {};
@@ -166,7 +166,7 @@ Status take_routes(Settings& settings, const ocf::Values& values) {
             });
         if (!served) {
             return fail(ErrorKind::invalid_config,
-                        fmt::format("parameter routes: ip has no address of the family of {}",
+                        fmt::format("parameter routes: ip has no address in the same family as {}",
                                     route.destination.text()));
         }
     }
@@ -194,7 +194,7 @@ Status check_link_local(const Settings& settings) {
         if (wanted.address.family() == Family::ipv6 && wanted.address.is_link_local() &&
             settings.nic.empty()) {
             return fail(ErrorKind::invalid_config,
-                        fmt::format("{} is a link-local address: parameter nic must say which link",
+                        fmt::format("{} is a link-local address: parameter nic is required",
                                     wanted.address.text()));
         }
     }
@@ -235,8 +235,7 @@ Status take_destination(WantedRoute& route, const std::string& word) {
         route.prefix = prefix;
     }
     if (route.destination.with_host_bits(route.prefix, false) != route.destination) {
-        return fail(ErrorKind::invalid_config,
-                    fmt::format("{} has bits set behind its prefix", word));
+        return fail(ErrorKind::invalid_config, fmt::format("{} has host bits set", word));
     }
     return {};
 }
@@ -249,14 +248,14 @@ Status take_option(WantedRoute& route, const std::string& name, const std::strin
     }
     if (name != "metric" && name != "table") {
         return fail(ErrorKind::invalid_config,
-                    fmt::format("\"{}\" is none of via, metric, table", printable(name)));
+                    fmt::format("\"{}\" is not one of via, metric, table", printable(name)));
     }
     const auto number = parse_integer(value, name == "table" ? 1 : 0, UINT32_MAX);
     if (!number) {
         return fail(number.error().in(name));
     }
     if (name == "table" && *number == local_table) {
-        return fail(ErrorKind::invalid_config, "table 255 is the kernel's own");
+        return fail(ErrorKind::invalid_config, "table 255 is reserved for the kernel");
     }
     (name == "table" ? route.table : route.metric) = static_cast<std::uint32_t>(*number);
     return {};
@@ -283,7 +282,8 @@ Result<WantedRoute> parse_route(const std::vector<std::string>& words) {
         route.destination = IpAddress(route.gateway->family(), zero.data());
     }
     if (route.gateway && route.gateway->family() != route.destination.family()) {
-        return fail(ErrorKind::invalid_config, "destination and gateway are of two families");
+        return fail(ErrorKind::invalid_config,
+                    "destination and gateway have different address families");
     }
     return route;
 }
@@ -307,7 +307,7 @@ Result<std::vector<WantedAddress>> read_addresses(const ocf::Request& request) {
         });
         if (twice) {
             return fail(ErrorKind::invalid_config,
-                        fmt::format("parameter ip: {} is there twice", wanted->address.text()));
+                        fmt::format("parameter ip: {} is listed twice", wanted->address.text()));
         }
         addresses.push_back(*wanted);
     }

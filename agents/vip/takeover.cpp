@@ -119,7 +119,7 @@ Status keep(const RecordFile& file, const Record& record) {
         return written;
     }
     file.remove();
-    log::warning("started without a record: {}", written.error().message);
+    log::warning("started without a state file: {}", written.error().message);
     return {};
 }
 
@@ -148,8 +148,9 @@ void leave_guard(const Adapters& adapters, const Record& record, const WatchPlan
         return;
     }
     if (auto begun = adapters.guard.begin(record, plan); !begun) {
-        log::error("no background process for announcements and conflicts: {}",
-                   begun.error().message);
+        log::error(
+            "cannot start the background process for announcements and conflict detection: {}",
+            begun.error().message);
     }
 }
 
@@ -180,9 +181,8 @@ Result<Interface> Takeover::asking_side(const Interface& interface) {
     }
     if (*interface.shares_link_of == 0) {
         return fail(ErrorKind::conflict,
-                    fmt::format("{} is an ipvlan interface whose parent is in another network "
-                                "namespace, so nobody can be asked: arp_probe_count=0 takes the "
-                                "address unasked",
+                    fmt::format("cannot probe on ipvlan interface {}: its parent is in another "
+                                "network namespace; set arp_probe_count=0 to skip probing",
                                 interface.name));
     }
     return adapters_.network.interface_at(*interface.shares_link_of);
@@ -207,8 +207,8 @@ Takeover::find_conflict(const Interface& interface, const std::vector<IpAddress>
         if (!claim || !claim->has_value() || timeout.passed(adapters_.clock)) {
             return claim;
         }
-        log::notice("{} {} {}: asking again in a moment", (*claim)->by.text(),
-                    (*claim)->asks ? "also asks for" : "answers for", (*claim)->address.text());
+        log::notice("{} {} {}: probing again shortly", (*claim)->by.text(),
+                    (*claim)->asks ? "is also probing for" : "is using", (*claim)->address.text());
         adapters_.clock.pause(Milliseconds(300 + random() % 700));
     }
 }
@@ -229,13 +229,13 @@ Result<std::vector<IpAddress>> Takeover::ask_segment(const Interface& interface,
     const auto side = TRY(asking_side(interface));
     const auto claim = find_conflict(side, asked);
     if (!claim) {
-        return fail(claim.error().in("asking whether the address is free"));
+        return fail(claim.error().in("duplicate address detection"));
     }
     if (claim->has_value()) {
-        return fail(ErrorKind::conflict,
-                    fmt::format("{} is {} by {} on {}'s network: not taken",
-                                (*claim)->address.text(), (*claim)->asks ? "being taken" : "in use",
-                                (*claim)->by.text(), interface.name));
+        return fail(ErrorKind::conflict, fmt::format("{} is {} by {} on {}'s network: not added",
+                                                     (*claim)->address.text(),
+                                                     (*claim)->asks ? "being claimed" : "in use",
+                                                     (*claim)->by.text(), interface.name));
     }
     return asked;
 }
@@ -260,10 +260,9 @@ Status Takeover::await_kernel(const Interface& interface, const Addresses& added
             return each.interface == wanted.interface && each.address == wanted.address;
         });
         if (seen != all->end() && seen->duplicate) {
-            fault = fail(ErrorKind::conflict,
-                         fmt::format("{} is in use by another machine on {}'s network, says the "
-                                     "kernel: not taken",
-                                     wanted.address.text(), interface.name));
+            fault = fail(ErrorKind::conflict, fmt::format("the kernel reports that {} is in use by "
+                                                          "another host on {}'s network: not added",
+                                                          wanted.address.text(), interface.name));
         }
         return seen == all->end() || !seen->tentative || seen->duplicate;
     };
@@ -275,8 +274,7 @@ Status Takeover::await_kernel(const Interface& interface, const Addresses& added
     });
     if (!done) {
         return fail(ErrorKind::timeout,
-                    fmt::format("the kernel has not finished asking whether the address is free "
-                                "on {}'s network",
+                    fmt::format("the kernel has not finished duplicate address detection on {}",
                                 interface.name));
     }
     return fault;

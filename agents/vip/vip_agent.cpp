@@ -29,8 +29,8 @@ std::string list_of(std::span<const WantedAddress> wanted) {
 
 std::string text_of(const ConflictReport& report) {
     return report.given_up
-               ? fmt::format("{} answered for {} after this node was frozen: given up", report.by,
-                             report.address.text())
+               ? fmt::format("{} took over {} while this node was frozen: address released",
+                             report.by, report.address.text())
                : fmt::format("{} is also used by {} ({} packets since the last monitor)",
                              report.address.text(), report.by, report.packets);
 }
@@ -79,12 +79,13 @@ Outcome VipAgent::start() {
     }
     const Assessment assessment = assess(settings->addresses, *after);
     if (assessment.standing != Standing::running) {
-        return Outcome::of(ExitCode::error, fmt::format("added, but {}", assessment.reason.empty()
-                                                                             ? "it is gone again"
-                                                                             : assessment.reason));
+        return Outcome::of(ExitCode::error,
+                           fmt::format("added, but {}", assessment.reason.empty()
+                                                            ? "the address has disappeared"
+                                                            : assessment.reason));
     }
     // Pacemaker logs the success itself; at info this line alone would load the log library.
-    log::debug("{} answers on {}", list_of(settings->addresses), after->interface->name);
+    log::debug("{} is active on {}", list_of(settings->addresses), after->interface->name);
     return Outcome::ok();
 }
 
@@ -164,10 +165,10 @@ std::optional<Record> VipAgent::remember_again(const Settings& settings, const O
         record.addresses.push_back(finding.seen);
     }
     if (auto written = adapters_.record.write(record); !written) {
-        log::error("the record of what was started is lost: {}", written.error().message);
+        log::error("the state file is missing: {}", written.error().message);
         return std::nullopt;
     }
-    log::warning("the record of what was started was lost: written again, of the addresses only");
+    log::warning("the state file was missing and has been recreated with the addresses only");
     return record;
 }
 
@@ -186,7 +187,7 @@ Outcome VipAgent::check_guard(const Settings& settings, const Observation& seen)
                         return network::has_neighbours(*seen.interface, each.address.family());
                     });
     if (guardable && !adapters_.guard.alive()) {
-        log::notice("the background process is gone: starting it again");
+        log::notice("the background process is not running: restarting it");
         leave_guard(adapters_, *record, watch_plan(settings, 0));
     }
     // A report is taken once: by a monitor that Pacemaker hears.
@@ -226,14 +227,14 @@ Outcome VipAgent::check_neighbours(const Settings& settings, const Interface& in
     if (asked.empty()) {
         return Outcome::ok();
     }
-    std::string reason = fmt::format("no answer from {} on {}", asked, interface.name);
+    std::string reason = fmt::format("no reply from {} on {}", asked, interface.name);
     // A gateway that is down is down for every node: the address would be stopped on one after the
     // other. Who names peers of his own means them.
     const std::string other =
         settings.peers.empty() ? find_answering(settings, interface, peers) : std::string();
-    return other.empty()
-               ? Outcome::of(ExitCode::error, std::move(reason))
-               : Outcome::of(ExitCode::degraded, fmt::format("{}, but from {}", reason, other));
+    return other.empty() ? Outcome::of(ExitCode::error, std::move(reason))
+                         : Outcome::of(ExitCode::degraded,
+                                       fmt::format("{}, but {} is reachable", reason, other));
 }
 
 std::string VipAgent::find_answering(const Settings& settings, const Interface& interface,
@@ -292,7 +293,8 @@ Outcome VipAgent::monitor() {
     }
     const Assessment assessment = assess(settings->addresses, *seen);
     if (request_.probe && is_foreign(assessment)) {
-        return Outcome::of(ExitCode::not_running, assessment.reason + ", and not by this resource");
+        return Outcome::of(ExitCode::not_running,
+                           assessment.reason + ", but is not managed by this resource");
     }
     switch (assessment.standing) {
     case Standing::stopped:

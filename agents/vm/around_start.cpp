@@ -41,7 +41,7 @@ void set_utilization(const Context& context, const Definition& definition) {
         const auto done = change_resource(context, {"--utilization", "--set-parameter", key,
                                                     "--parameter-value", std::to_string(value)});
         if (!done) {
-            log::warning("utilization {} is not set: {}", key, done.error().message);
+            log::warning("cannot set utilization {}: {}", key, done.error().message);
         }
     };
     set(context.settings.utilization.cpu_key, definition.vcpus);
@@ -53,9 +53,10 @@ void warn_of_local_state(const Definition& definition) {
     for (const std::string& path : definition.state_paths) {
         const auto shared = on_shared_file_system(path);
         if (shared && !*shared) {
-            log::warning("{} is on this host alone: on another one domain {} finds an old or a new "
-                         "TPM or firmware settings; share that folder (docs/agents/vm.md)",
-                         path, definition.identity.name);
+            log::warning(
+                "{} is local to this host: on other hosts, domain {} will have stale or empty TPM "
+                "or firmware state; put the directory on shared storage (docs/agents/vm.md)",
+                path, definition.identity.name);
         }
     }
 }
@@ -63,8 +64,8 @@ void warn_of_local_state(const Definition& definition) {
 void warn_of_autostart(const Context& context, const DomainIdentity& identity) {
     const auto starts = context.maintenance.autostarts(identity, briefly(context));
     if (starts && *starts) {
-        log::warning("libvirt itself starts domain {0} when this host boots, wherever the cluster "
-                     "runs it: \"virsh autostart --disable {0}\" ends that",
+        log::warning("libvirt starts domain {0} at boot even if the cluster runs it elsewhere: run "
+                     "\"virsh autostart --disable {0}\"",
                      identity.name);
     }
 }
@@ -100,7 +101,7 @@ void remove_transient_overlays(const Definition& definition) {
         if (!removed) {
             log::warning("{}", removed.error().message);
         } else if (*removed) {
-            log::notice("{} was left by a host that died: what is in it was to be thrown away",
+            log::notice("removed the transient overlay {}, which was left behind by a failed host",
                         overlay);
         }
     }

@@ -28,7 +28,7 @@ Result<int> ask_inside(const Context& context, const Definition& definition, uns
         const auto answered = context.guest_agent.ping(
             definition.identity, deadline.within(context.clock, ping_timeout));
         if (!answered) {
-            return fail(answered.error().in("the guest does not answer"));
+            return fail(answered.error().in("the guest is not responding"));
         }
     }
     if (level < application_level || context.settings.guest_check.empty()) {
@@ -56,15 +56,15 @@ ocf::Outcome check_inside(const Context& context, const Definition& definition, 
     if (definition.guest_agent && agent_is_away(context, definition.identity, deadline)) {
         context.health.forget(); // it boots, or will
         return ocf::Outcome::of(ocf::ExitCode::degraded,
-                                "its guest agent does not run: it boots, installs updates, or has "
-                                "none");
+                                "the guest agent is not running: the guest is booting, is being "
+                                "updated, or has no agent");
     }
     const TimePoint now = context.clock.now();
     const FailingChecks failing = context.health.failed(now);
     const bool refuted = code && !failing.starting; // an answer, not silence
     return ocf::Outcome::of(refuted || is_overdue(failing, now) ? ocf::ExitCode::error
                                                                 : ocf::ExitCode::degraded,
-                            code ? fmt::format("guest_check: {} in the guest ended with {}",
+                            code ? fmt::format("guest_check: {} in the guest exited with status {}",
                                                context.settings.guest_check.front(), *code)
                                  : code.error().message);
 }
@@ -78,7 +78,7 @@ Status run_monitor_scripts(const Context& context, const Deadline& deadline) {
         }
         if (!output->ok()) {
             return fail(ErrorKind::internal,
-                        fmt::format("monitor script {} ended with {}: {}", script,
+                        fmt::format("monitor script {} exited with status {}: {}", script,
                                     output->exit_code, output->error_text()));
         }
     }
@@ -108,10 +108,10 @@ bool was_removed(const NewestDataOf& newest, std::string_view node) {
 }
 
 Error left_out(const std::string& target, const std::string& where) {
-    return {ErrorKind::conflict,
-            fmt::format("the newest data of disk {} is in {}: merge and delete that, or name it in "
-                        "config",
-                        printable(target, 16), where)};
+    return {
+        ErrorKind::conflict,
+        fmt::format("the newest data of disk {} is in {}: merge and delete it, or use it in config",
+                    printable(target, 16), where)};
 }
 
 void note_newest_data(const Context& context, const NewestData& newest) {
@@ -123,8 +123,8 @@ void note_newest_data(const Context& context, const NewestData& newest) {
     context.newest.write(newest);
     for (const NewestDataOf& disk : newest) {
         if (std::find(known.begin(), known.end(), disk) == known.end()) {
-            log::warning("disk {} of the guest writes to {}, its file says {}: a start from the "
-                         "file would lose what was written since",
+            log::warning("disk {} writes to {}, but config specifies {}: a restart from config "
+                         "would lose these writes",
                          disk.target, disk.runs_on, disk.file_says);
         }
     }
@@ -139,8 +139,8 @@ Status check_mark(const ocf::Request& request, const Definition& definition) {
     const std::string required(request.meta(vm_attribute::required_disk));
     if (!required.empty() &&
         std::ranges::count(definition.disks, required, &hypervisor::Disk::source) == 0) {
-        return fail(ErrorKind::conflict, "a disk has moved, and this node's config still names the "
-                                         "old one: see \"twinsite status\"");
+        return fail(ErrorKind::conflict, "a disk has moved, but config on this node still refers "
+                                         "to the old one: see \"twinsite status\"");
     }
     return {};
 }
@@ -209,7 +209,7 @@ void tell_cluster(const Context& context, const NewestData& newest) {
                                         "--parameter-value", to_text(newest)});
     context.newest.set_untold(!told);
     if (!told) {
-        log::info("the other nodes do not learn where its newest data is: {}",
+        log::info("cannot publish the location of the newest disk data to other nodes: {}",
                   told.error().message);
     }
 }

@@ -13,49 +13,47 @@ void identity_parameters(ParameterTable& table, Settings& settings) {
     table.add(settings.config,
               {.name = "config",
                .shortdesc = "Domain XML file",
-               .longdesc =
-                   "Absolute path of the libvirt domain XML of this virtual machine, the same on "
-                   "every node. The domain is the UUID and name in it. The file is only read.",
+               .longdesc = "Absolute path of the libvirt domain XML file, which must be the same "
+                           "on all nodes. The UUID and name in the file identify the domain. By "
+                           "default the agent does not modify the file.",
                .required = true,
                .unique_group = "config",
                .identity = true});
-    table.add(settings.hypervisor,
-              {.name = "hypervisor",
-               .shortdesc = "Hypervisor URI",
-               .longdesc =
-                   "The libvirt URI of this node's hypervisor. libvirtd and the modular daemons "
-                   "are found alike.",
-               .default_value = "qemu:///system",
-               .identity = true});
+    table.add(settings.hypervisor, {.name = "hypervisor",
+                                    .shortdesc = "Hypervisor URI",
+                                    .longdesc = "The libvirt URI of the local hypervisor. Both "
+                                                "libvirtd and the modular daemons are supported.",
+                                    .default_value = "qemu:///system",
+                                    .identity = true});
 }
 
 void start_parameters(ParameterTable& table, Settings& settings) {
     table.add(settings.storage_wait,
               {.name = "storage_wait",
                .type = Type::integer,
-               .shortdesc = "Seconds a start waits for its disks",
-               .longdesc =
-                   "How long a start waits for disks that do not answer yet, in seconds; never "
-                   "longer than the start's timeout allows. 0 looks once.",
+               .shortdesc = "Seconds to wait for storage at start",
+               .longdesc = "Maximum time, in seconds, that start waits for unreachable disks, "
+                           "limited by the start timeout. With 0, the disks are checked only once.",
                .default_value = "60",
                .reloadable = true,
                .high = 86400});
-    table.add(settings.storage_timeout,
-              {.name = "storage_loss_timeout",
-               .type = Type::integer,
-               .shortdesc = "Seconds until a guest leaves a host that lost its storage",
-               .longdesc =
-                   "A guest whose iSCSI disks have not answered its host for this many seconds, "
-                   "while they open on another host, is killed and started elsewhere. Needs the "
-                   "way to the other hosts' daemons that live migration uses. Never when no other "
-                   "host reaches them. 0: it stays and waits.",
-               .default_value = "30",
-               .reloadable = true,
-               .high = 86400});
+    table.add(
+        settings.storage_timeout,
+        {.name = "storage_loss_timeout",
+         .type = Type::integer,
+         .shortdesc = "Seconds without storage before the guest is recovered",
+         .longdesc =
+             "If a guest's iSCSI disks are unreachable from its host for this many seconds but "
+             "reachable from another host, the guest is destroyed and restarted elsewhere. The "
+             "check uses the same libvirt connections as live migration. If no other host can "
+             "reach the disks, the guest keeps waiting. 0 disables this recovery.",
+         .default_value = "30",
+         .reloadable = true,
+         .high = 86400});
     table.add(settings.check_memory,
               {.name = "check_memory",
                .type = Type::boolean,
-               .shortdesc = "Refuse a start without enough free memory",
+               .shortdesc = "Require enough free memory",
                .longdesc =
                    "Refuse to start, or to migrate to a node, when the guest needs more memory "
                    "than is free there without swapping.",
@@ -78,59 +76,59 @@ void saving_parameters(ParameterTable& table, Settings& settings) {
         {.name = "snapshot",
          .shortdesc = "Directory for the saved state",
          .longdesc =
-             "When set, a stop saves the guest's memory to NAME.state in this directory instead of "
-             "shutting it down, and the next start lets it go on from there. The directory must be "
-             "the same on every node (a shared file system): a state left behind on one node is "
-             "poison once the guest ran on another. A state that is there while the guest runs is "
-             "renamed to NAME.state.stale. Not together with force_stop.",
+             "If set, stop saves the guest's memory to NAME.state in this directory instead of "
+             "shutting the guest down, and the next start restores it. The directory must be on a "
+             "file system shared by all nodes, because restoring an old state after the guest has "
+             "run elsewhere corrupts its disks. A state file found while the guest is running is "
+             "renamed to NAME.state.stale. Cannot be combined with force_stop.",
          .reloadable = true});
     table.add(settings.state_folder_local,
               {.name = "snapshot_local",
                .type = Type::boolean,
-               .shortdesc = "snapshot may be on a local file system",
-               .longdesc =
-                   "Promise that this virtual machine never runs on another node, so that its "
-                   "saved state may lie on a local file system.",
+               .shortdesc = "Allow snapshot on a local file system",
+               .longdesc = "Allow the saved state to be stored on a local file system. Set this "
+                           "only if the virtual machine never runs on another node.",
                .default_value = "false",
                .reloadable = true});
     table.add(settings.revert_to,
               {.name = "revert_to",
                .shortdesc = "Snapshot to start from",
-               .longdesc =
-                   "Name of a libvirt snapshot of the defined domain; every start reverts to it. "
-                   "What the guest wrote since is lost.",
+               .longdesc = "Name of a libvirt snapshot of the defined domain. Every start reverts "
+                           "to this snapshot and discards all later writes.",
                .reloadable = true});
-    table.add(settings.save_config,
-              {.name = "save_config_on_stop",
-               .type = Type::boolean,
-               .shortdesc = "Write the live configuration back at a stop",
-               .longdesc =
-                   "Before a stop, write the domain's configuration as it is now to config. The "
-                   "file as it was is kept beside it with the ending .previous. Not of a domain "
-                   "that is also defined in libvirt: its definition is not how it runs.",
-               .default_value = "false",
-               .reloadable = true});
-    table.add(settings.sync_config,
-              {.name = "sync_config_on_stop",
-               .type = Type::boolean,
-               .shortdesc = "Copy config to the other nodes at a stop",
-               .longdesc =
-                   "As save_config_on_stop, and then have csync2 copy the file to the other nodes.",
-               .default_value = "false",
-               .reloadable = true});
+    table.add(
+        settings.save_config,
+        {.name = "save_config_on_stop",
+         .type = Type::boolean,
+         .shortdesc = "Save the live configuration on stop",
+         .longdesc =
+             "Write the domain's live configuration to config before stopping it. The old file is "
+             "kept with the suffix .previous. This does not apply to domains that are also defined "
+             "in libvirt, whose definition can differ from the live configuration.",
+         .default_value = "false",
+         .reloadable = true});
+    table.add(
+        settings.sync_config,
+        {.name = "sync_config_on_stop",
+         .type = Type::boolean,
+         .shortdesc = "Copy config to the other nodes on stop",
+         .longdesc =
+             "Like save_config_on_stop, but also copies the file to the other nodes with csync2.",
+         .default_value = "false",
+         .reloadable = true});
 }
 
 void utilization_parameters(ParameterTable& table, Settings& settings) {
     table.add({.name = "autoset_utilization_cpu",
                .type = Type::boolean,
-               .shortdesc = "Tell Pacemaker how many CPUs the guest has",
+               .shortdesc = "Set the CPU utilization automatically",
                .longdesc = "After a start or migration, write the number of virtual CPUs into the "
                            "resource's utilization attributes.",
                .default_value = "false",
                .reloadable = true});
     table.add({.name = "autoset_utilization_memory",
                .type = Type::boolean,
-               .shortdesc = "Tell Pacemaker how much memory the guest has",
+               .shortdesc = "Set the memory utilization automatically",
                .longdesc = "After a start or migration, write the guest's memory in MiB into the "
                            "resource's utilization attributes.",
                .default_value = "false",
@@ -138,13 +136,15 @@ void utilization_parameters(ParameterTable& table, Settings& settings) {
     table.add(settings.utilization.cpu_key,
               {.name = "utilization_cpu_key",
                .shortdesc = "Name of the utilization attribute for CPUs",
-               .longdesc = "Name of the utilization attribute for CPUs, as the nodes have it.",
+               .longdesc = "Name of the utilization attribute for CPUs. It must match the "
+                           "attribute set on the nodes.",
                .default_value = "cpu",
                .reloadable = true});
     table.add(settings.utilization.memory_key,
               {.name = "utilization_memory_key",
                .shortdesc = "Name of the utilization attribute for memory",
-               .longdesc = "Name of the utilization attribute for memory, as the nodes have it.",
+               .longdesc = "Name of the utilization attribute for memory. It must match the "
+                           "attribute set on the nodes.",
                .default_value = "memory",
                .reloadable = true});
 }
@@ -153,104 +153,102 @@ void stop_parameters(ParameterTable& table, Settings& settings) {
     table.add(settings.force_stop,
               {.name = "force_stop",
                .type = Type::boolean,
-               .shortdesc = "Destroy at once instead of shutting down",
-               .longdesc =
-                   "Never ask the guest to shut down: a stop is a power cut for it. For guests "
-                   "without an operating system that listens.",
+               .shortdesc = "Destroy the guest instead of shutting it down",
+               .longdesc = "Power the guest off immediately on stop. Use this for guests that do "
+                           "not respond to shutdown requests.",
                .default_value = "false",
                .reloadable = true});
-    table.add({.name = "shutdown_mode",
-               .shortdesc = "How the guest is asked to shut down",
-               .longdesc =
-                   "Ways to ask the guest, separated by commas, in the order in which they are "
-                   "tried, each with its share of the time: agent (qemu guest agent), acpi "
-                   "(power button), initctl and signal (containers), paravirt (Xen). A way the "
-                   "guest does not offer costs no time.",
-               .default_value = "agent,acpi",
-               .reloadable = true});
+    table.add(
+        {.name = "shutdown_mode",
+         .shortdesc = "Shutdown methods",
+         .longdesc =
+             "Comma-separated list of shutdown methods: agent (qemu guest agent), acpi (power "
+             "button), initctl and signal (containers), paravirt (Xen). They are tried in order "
+             "and share the available time. Methods that the guest does not support are skipped.",
+         .default_value = "agent,acpi",
+         .reloadable = true});
     table.add(settings.shutdown_reserve,
               {.name = "shutdown_reserve",
                .type = Type::integer,
-               .shortdesc = "Seconds of a stop kept for the destroy",
-               .longdesc =
-                   "A guest that has not shut down this many seconds before the end of the stop "
-                   "is destroyed. 0: a quarter of the time, at least 5 and at most 30 seconds.",
+               .shortdesc = "Seconds reserved for a forced stop",
+               .longdesc = "The guest is destroyed if it is still running this many seconds before "
+                           "the stop operation times out. With 0, a quarter of the timeout is "
+                           "reserved, but at least 5 and at most 30 seconds.",
                .default_value = "0",
                .reloadable = true,
                .high = 3600});
     table.add(settings.shutdown_timeout,
               {.name = "shutdown_timeout",
                .type = Type::integer,
-               .shortdesc = "Seconds a guest gets to shut down",
-               .longdesc =
-                   "A guest that has not shut down after this many seconds is destroyed, even "
-                   "when the stop's timeout would leave more. 0: all the time but the reserve.",
+               .shortdesc = "Shutdown timeout in seconds",
+               .longdesc = "The guest is destroyed if it has not shut down after this many "
+                           "seconds, even if the stop timeout allows more. With 0, it may use the "
+                           "whole stop timeout except the reserved time.",
                .default_value = "0",
                .reloadable = true,
                .high = 86400});
 }
 
 void monitor_parameters(ParameterTable& table, Settings& settings) {
-    table.add(
-        settings.monitor_scripts,
-        {.name = "monitor_scripts",
-         .shortdesc = "Programs on this host that check the application",
-         .longdesc =
-             "Absolute paths, separated by blanks, of programs that check what runs in the guest. "
-             "Every monitor runs them; a start and a migration end only when all of them succeed.",
-         .reloadable = true});
-    table.add(
-        settings.guest_check,
-        {.name = "guest_check",
-         .shortdesc = "Command in the guest that checks the application",
-         .longdesc =
-             "Absolute path and arguments, separated by blanks, of a command that the guest agent "
-             "runs in the guest for a monitor with OCF_CHECK_LEVEL 20. Exit code 0 is healthy.",
-         .reloadable = true});
+    table.add(settings.monitor_scripts,
+              {.name = "monitor_scripts",
+               .shortdesc = "Programs on this host that check the application",
+               .longdesc = "Space-separated list of absolute paths of programs that check services "
+                           "in the guest. They run at every monitor. Start and migration complete "
+                           "only when all of them succeed.",
+               .reloadable = true});
+    table.add(settings.guest_check,
+              {.name = "guest_check",
+               .shortdesc = "Command in the guest that checks the application",
+               .longdesc =
+                   "Absolute path and space-separated arguments of a command that the guest agent "
+                   "runs for a monitor with OCF_CHECK_LEVEL 20. Exit status 0 means healthy.",
+               .reloadable = true});
 }
 
 void migration_route_parameters(ParameterTable& table, Settings& settings) {
     table.add(settings.migration.transport,
               {.name = "migration_transport",
-               .shortdesc = "Transport between the daemons, e.g. tls, tcp, ssh",
+               .shortdesc = "Migration transport, such as tls, tcp or ssh",
                .longdesc =
-                   "Transport by which this node's libvirt daemon reaches the target's during a "
-                   "live migration: tls, tcp, ssh, libssh, libssh2. Unset: libvirt's default, "
-                   "TLS.",
+                   "Transport used to connect to the destination's libvirt daemon for live "
+                   "migration: tls, tcp, ssh, libssh or libssh2. If unset, libvirt uses TLS.",
                .reloadable = true});
     table.add(settings.migration.user,
               {.name = "migration_user",
-               .shortdesc = "User on the target",
-               .longdesc = "User for the connection to the target's libvirt daemon, e.g. with ssh.",
+               .shortdesc = "User name on the destination host",
+               .longdesc = "User name for the connection to the destination's libvirt daemon, for "
+                           "example over ssh.",
                .reloadable = true});
     table.add(settings.migration.network_suffix,
               {.name = "migration_network_suffix",
                .shortdesc = "Suffix of the node names on the migration network",
-               .longdesc =
-                   "Put behind the target's node name (before its first dot) to get its name on "
-                   "a network meant for migrations: node rz1-a and suffix -mig give rz1-a-mig.",
+               .longdesc = "Suffix added to the destination's node name (before the first dot) to "
+                           "form its name on a dedicated migration network. For example, node "
+                           "rz1-a with suffix -mig becomes rz1-a-mig.",
                .reloadable = true});
     table.add(settings.migration.daemon_uri,
               {.name = "remoteuri",
-               .shortdesc = "URI of the target's daemon",
+               .shortdesc = "libvirt URI of the destination",
                .longdesc =
-                   "URI of the target's libvirt daemon, %n standing for its name. Unset: built "
-                   "from hypervisor, migration_transport and migration_user.",
+                   "URI of the destination's libvirt daemon; %n is replaced by the node name. By "
+                   "default it is built from hypervisor, migration_transport and migration_user.",
                .reloadable = true});
     table.add(settings.migration.memory_uri,
               {.name = "migrateuri",
-               .shortdesc = "URI the guest's memory is sent to",
+               .shortdesc = "URI for migration data",
                .longdesc =
-                   "Where the memory goes, e.g. tcp://%n-mig:49152, %n standing for the target's "
-                   "name. Unset: the target's daemon chooses, or, with "
-                   "migration_network_suffix, tcp to that name.",
+                   "URI to which the guest's memory is sent, such as tcp://%n-mig:49152; %n is "
+                   "replaced by the destination's node name. By default the destination chooses "
+                   "it, or, if migration_network_suffix is set, TCP to the suffixed name is used.",
                .reloadable = true});
     table.add(
         settings.migration.port,
         {.name = "migrateport",
          .type = Type::integer,
-         .shortdesc = "Port the guest's memory is sent to",
-         .longdesc = "Port of a migrateuri that is not given. 0: the target's daemon chooses.",
+         .shortdesc = "Port for migration data",
+         .longdesc =
+             "Port to use if migrateuri is not set. With 0, the destination chooses the port.",
          .default_value = "0",
          .reloadable = true,
          .high = 65535});
@@ -260,9 +258,9 @@ void migration_speed_parameters(ParameterTable& table, Settings& settings) {
     table.add(settings.migration.downtime_ms,
               {.name = "migration_downtime",
                .type = Type::integer,
-               .shortdesc = "Longest pause of a live migration in ms",
-               .longdesc = "How long the guest may stand still at the end of a live migration, in "
-                           "milliseconds. 0: the hypervisor's default.",
+               .shortdesc = "Maximum migration downtime in ms",
+               .longdesc = "Maximum time for which the guest is paused at the end of a live "
+                           "migration, in milliseconds. 0 selects the hypervisor's default.",
                .default_value = "0",
                .reloadable = true,
                .high = 2000000});
@@ -270,7 +268,7 @@ void migration_speed_parameters(ParameterTable& table, Settings& settings) {
               {.name = "migration_speed",
                .type = Type::integer,
                .shortdesc = "Bandwidth of a live migration in MiB/s",
-               .longdesc = "Limit of a live migration's bandwidth in MiB/s. 0: none.",
+               .longdesc = "Maximum live migration bandwidth in MiB/s. 0 means unlimited.",
                .default_value = "0",
                .reloadable = true,
                .high = 1000000});
@@ -278,59 +276,59 @@ void migration_speed_parameters(ParameterTable& table, Settings& settings) {
               {.name = "migration_connections",
                .type = Type::integer,
                .shortdesc = "Parallel connections of a live migration",
-               .longdesc = "How many connections carry the guest's memory. 1: a single one.",
+               .longdesc = "Number of connections used to transfer the guest's memory.",
                .default_value = "1",
                .reloadable = true,
                .low = 1,
                .high = 255});
-    table.add(settings.migration.compression,
-              {.name = "migration_compression",
-               .type = Type::select,
-               .shortdesc = "Compression of a live migration",
-               .longdesc =
-                   "How the guest's memory is compressed on its way: none, mt (threads; up to "
-                   "qemu 9.0), xbzrle (only what changed), zlib or zstd (these two with several "
-                   "connections).",
-               .default_value = "none",
-               .reloadable = true,
-               .options = {"none", "mt", "xbzrle", "zlib", "zstd"}});
+    table.add(
+        settings.migration.compression,
+        {.name = "migration_compression",
+         .type = Type::select,
+         .shortdesc = "Compression of a live migration",
+         .longdesc =
+             "Compression method for the guest's memory: none, mt (multithreaded; up to qemu 9.0), "
+             "xbzrle (changes only), zlib or zstd. The last two require multiple connections.",
+         .default_value = "none",
+         .reloadable = true,
+         .options = {"none", "mt", "xbzrle", "zlib", "zstd"}});
 }
 
 void migration_mode_parameters(ParameterTable& table, Settings& settings) {
     table.add(settings.migration.tls,
               {.name = "migration_tls",
                .type = Type::boolean,
-               .shortdesc = "Encrypt the guest's memory on its way",
-               .longdesc =
-                   "Send the guest's memory through TLS; the certificates are the hypervisor's "
-                   "(migrate_tls_x509_cert_dir in qemu.conf).",
+               .shortdesc = "Encrypt migration data",
+               .longdesc = "Transfer the guest's memory over TLS, using the hypervisor's "
+                           "certificates (migrate_tls_x509_cert_dir in qemu.conf).",
                .default_value = "false",
                .reloadable = true});
     table.add(settings.migration.auto_converge,
               {.name = "migration_auto_converge",
                .type = Type::boolean,
-               .shortdesc = "Slow a busy guest down so that a migration ends",
+               .shortdesc = "Throttle a busy guest so that migration converges",
                .longdesc = "Throttle a guest that changes its memory faster than it can be sent.",
                .default_value = "false",
                .reloadable = true});
-    table.add(settings.migration.post_copy,
-              {.name = "migration_postcopy",
-               .type = Type::boolean,
-               .shortdesc = "Let the guest run on the target before all memory is there",
-               .longdesc =
-                   "After one round over the memory, let the guest go on at the target and fetch "
-                   "the rest from there. It always ends, but once switched it cannot be aborted, "
-                   "and a network that breaks then costs the guest.",
-               .default_value = "false",
-               .reloadable = true});
+    table.add(
+        settings.migration.post_copy,
+        {.name = "migration_postcopy",
+         .type = Type::boolean,
+         .shortdesc = "Use post-copy migration",
+         .longdesc =
+             "After one pass over its memory, resume the guest on the destination and transfer the "
+             "remaining pages on demand. The migration always converges, but it cannot be aborted "
+             "after the switch, and a network failure at that point crashes the guest.",
+         .default_value = "false",
+         .reloadable = true});
     table.add(settings.migration.unsafe,
               {.name = "migration_unsafe",
                .type = Type::boolean,
-               .shortdesc = "Migrate although libvirt calls it unsafe",
+               .shortdesc = "Allow migrations that libvirt considers unsafe",
                .longdesc =
-                   "Migrate although libvirt does not know that the disks' file system is shared "
-                   "and coherent (virsh migrate --unsafe). For a shared file system that libvirt "
-                   "does not know; with any other it corrupts the disks.",
+                   "Migrate even if libvirt cannot verify that the disks are on a shared, coherent "
+                   "file system (virsh migrate --unsafe). Use this only for a shared file system "
+                   "that libvirt does not recognize; otherwise it corrupts the disks.",
                .default_value = "false",
                .reloadable = true});
 }
@@ -366,12 +364,12 @@ Settings settings_as_given(const ocf::Values& values) {
 const ocf::Description& description() {
     static const ocf::Description it{
         .name = "vm",
-        .shortdesc = "Virtual machine through libvirt",
-        .longdesc =
-            "A virtual machine managed through the libvirt API: started as a transient domain from "
-            "its XML once its disks answer, shut down through guest agent, ACPI and at last by "
-            "force within the stop's timeout, live-migrated with an abort that leaves it running "
-            "where it was. Set allow-migrate=true for live migration.",
+        .shortdesc = "Virtual machine managed by libvirt",
+        .longdesc = "Manages a virtual machine through the libvirt API. The agent starts it from "
+                    "its XML file as a transient domain once its disks are reachable. Stop tries "
+                    "the guest agent, then ACPI, and finally destroys the guest within the stop "
+                    "timeout. An aborted live migration leaves the guest running on the source "
+                    "host. Set allow-migrate=true to enable live migration.",
         .parameters = all_parameters(),
         .actions = {{.name = "start", .timeout = 90},
                     {.name = "stop", .timeout = 90},

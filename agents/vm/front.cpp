@@ -40,6 +40,6 @@ int main(int argc, char** argv) {
     });
     // Not "not installed": of a probe, Pacemaker takes that for "not running".
     return ocf::exit_code_with_reason(
-        ocf::Outcome::of(ocf::ExitCode::error, error.in("install the agents again").message),
+        ocf::Outcome::of(ocf::ExitCode::error, error.in("reinstall the agents").message),
         environment);
 }

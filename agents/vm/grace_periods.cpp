@@ -68,7 +68,7 @@ void HealthNote::write(std::string_view text) const {
         return replace_file(file_, fmt::format("{}\n", text), 0600);
     });
     if (!written) {
-        log::warning("how long the guest has failed its checks is not noted: {}",
+        log::warning("cannot record the duration of the guest check failure: {}",
                      written.error().message);
     }
 }
@@ -119,7 +119,8 @@ void StorageLossNote::write(const StorageLoss& loss) const {
         return replace_file(file_, text, 0600);
     });
     if (!written) {
-        log::warning("how long its disks are gone is not noted: {}", written.error().message);
+        log::warning("cannot record the duration of the storage outage: {}",
+                     written.error().message);
     }
 }
 

@@ -111,7 +111,7 @@ Result<Handovers> open_handovers(const Context& context, const Deadline& deadlin
         if (is_node_name(target)) {
             open[target].push_back(holder);
         } else {
-            log::warning("{} of {} names no node, and is ignored", record(context).name,
+            log::warning("ignoring {} of {}: the value is not a node name", record(context).name,
                          printable(holder, 64));
         }
     }
@@ -124,7 +124,7 @@ Status write_record(const Context& context, const std::string& target, const Dea
     TRY(record(context).set(source, target, deadline));
     Holders holders = TRY(record(context).values(deadline));
     if (holders[target] != target || holders[source] != target) {
-        return fail(ErrorKind::timeout, "pacemaker-attrd does not take note of it");
+        return fail(ErrorKind::timeout, "pacemaker-attrd did not record the migration");
     }
     return {};
 }
@@ -133,7 +133,8 @@ void withdraw(const Context& context, const std::vector<std::string>& holders,
               const Deadline& deadline) {
     for (const std::string& holder : holders) {
         if (const auto removed = record(context).remove(holder, deadline); !removed) {
-            log::info("{} keeps a note of the last migration: {}", holder, removed.error().message);
+            log::info("cannot remove the migration record of {}: {}", holder,
+                      removed.error().message);
         }
     }
 }
@@ -151,7 +152,8 @@ Status have_probed(const Context& context, const std::string& target, const Dead
         return state && history(xml::root_of(*state), resource).empty();
     });
     if (!erased) {
-        return fail(ErrorKind::timeout, "Pacemaker keeps its history there");
+        return fail(ErrorKind::timeout,
+                    "Pacemaker did not clear the resource history on that node");
     }
     // Each of them would now look half done, and cost the guest a restart.
     const std::string migrations =
@@ -168,7 +170,7 @@ Status end_on(const Context& context, const std::string& target, const DomainIde
     const std::string uri = TRY(daemon_uri_for(context.settings, target));
     const Milliseconds timeout = where == Standing::down ? dead_target_timeout : target_timeout;
     if (TRY(context.migrator.destroy_on(uri, identity, deadline.within(context.clock, timeout)))) {
-        log::warning("domain {} was ended on {}, where an unfinished migration had left it",
+        log::warning("stopped domain {} on {}, where an unfinished migration had left it",
                      identity.name, target);
     }
     return {};
@@ -187,7 +189,7 @@ Status settle_after_stop(const Context& context, const std::string& target,
     case Standing::unknown: // it may be on the side that has the quorum, and run it by right
         break;
     }
-    return fail(ErrorKind::unreachable, "it is no member of this partition");
+    return fail(ErrorKind::unreachable, "that node is not in this partition");
 }
 
 Status settle_before_start(const Context& context, const std::string& target,
@@ -199,14 +201,16 @@ Status settle_before_start(const Context& context, const std::string& target,
         withdraw(context, holders, deadline);
         return {};
     }
-    log::error("whether it runs on {} is unknown: {}", target, ended.error().message);
+    log::error("cannot determine whether the guest is running on {}: {}", target,
+               ended.error().message);
     if (where == Standing::online && have_probed(context, target, deadline)) {
         withdraw(context, holders, deadline); // the next start comes after that probe
     }
-    return fail(ErrorKind::conflict,
-                fmt::format("an unfinished migration may have left it running on {}, whose "
-                            "libvirt does not answer",
-                            target));
+    return fail(
+        ErrorKind::conflict,
+        fmt::format(
+            "an unfinished migration may have left it running on {}, where libvirt is unreachable",
+            target));
 }
 
 } // namespace
@@ -265,8 +269,7 @@ Status announce_handover(const Context& context, const std::string& target) {
     if (std::erase(members, target) == 0) {
         const auto state = xml::parse(node_state(context, target, deadline));
         if (!state || !is_remote(xml::root_of(*state))) {
-            return fail(ErrorKind::unreachable,
-                        fmt::format("{} is no member of this partition", target));
+            return fail(ErrorKind::unreachable, fmt::format("{} is not in this partition", target));
         }
     }
     std::erase(members, context.request.node());
@@ -293,7 +296,7 @@ void settle_handover_after_stop(const Context& context, const DomainIdentity& id
     const Deadline deadline = for_the_cluster(context);
     auto open = open_handovers(context, soon(context, deadline));
     if (!open) {
-        log::warning("whether a migration left it on another host is left to its next start: {}",
+        log::warning("deferring the check for an unfinished migration until the next start: {}",
                      open.error().message);
         return;
     }
@@ -316,7 +319,7 @@ Status settle_handover_before_start(const Context& context, const DomainIdentity
     const auto open = persist(context, deadline, [&] { return open_handovers(context, deadline); });
     if (!open) {
         return fail(ErrorKind::unreachable,
-                    "whether a migration left it on another host is unknown: " +
+                    "cannot check for an unfinished migration to another host: " +
                         open.error().message);
     }
     for (const auto& [target, holders] : *open) {

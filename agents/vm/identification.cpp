@@ -18,7 +18,7 @@ bool mark_settled(const Context& context, const DomainIdentity& identity,
     const auto marked = context.hypervisor.mark(identity, context.request.resource(),
                                                 hypervisor::Mark::settled, deadline);
     if (!marked) {
-        log::info("the domain carries no mark of this resource: {}", marked.error().message);
+        log::info("cannot mark the domain as owned by this resource: {}", marked.error().message);
     }
     return marked.has_value();
 }
@@ -46,8 +46,8 @@ identity_without_definition(const Context& context, const Deadline& deadline) {
         return std::nullopt;
     }
     return fail(ErrorKind::unreachable,
-                fmt::format("its file does not tell which domain it is, and libvirt does not "
-                            "answer: mend the file or libvirt ({})",
+                fmt::format("config does not identify the domain and libvirt is not responding: "
+                            "repair one of them ({})",
                             marked.error().message));
 }
 
@@ -72,7 +72,7 @@ former_self(const Context& context, const DomainIdentity& identity, const Deadli
     const Judgement judgement = judge(seen);
     if (judgement.verdict == Verdict::unknown) {
         return fail(ErrorKind::unreachable,
-                    fmt::format("whether it runs as {} is unknown: {}",
+                    fmt::format("cannot determine whether the guest is running as {}: {}",
                                 hypervisor::to_string(*noted), judgement.reason));
     }
     // A note without a UUID may name the very domain.
@@ -92,7 +92,7 @@ Result<std::optional<hypervisor::DomainIdentity>> namesake(const Context& contex
     }
     const auto found = context.hypervisor.find(by_name, soon(context, deadline));
     if (!found) {
-        return fail(found.error().in("whether it runs under another UUID is unknown"));
+        return fail(found.error().in("cannot check for this guest under another UUID"));
     }
     if (!*found || !(*found)->active() || hypervisor::same_domain((*found)->identity, identity)) {
         return std::nullopt;
@@ -107,23 +107,23 @@ Result<std::optional<hypervisor::DomainIdentity>> namesake(const Context& contex
     const auto live = running_definition(context, other, soon(context, deadline));
     if (!live || definition == nullptr) {
         return fail(ErrorKind::conflict,
-                    fmt::format("libvirt runs another domain {}: whether that is this guest is "
-                                "unknown",
+                    fmt::format("another domain {} is running and may be this guest",
                                 hypervisor::to_string(other)));
     }
     if (hypervisor::share_storage(*definition, *live)) {
         return other;
     }
-    log::warning("libvirt runs another domain {}, on other disks than this resource's: it is left "
-                 "alone, and this resource cannot start here",
+    log::warning("another domain {} is running with different disks: leaving it running; this "
+                 "resource cannot start here",
                  hypervisor::to_string(other));
     return std::nullopt;
 }
 
 Error runs_as(const DomainIdentity& other) {
-    return {ErrorKind::conflict,
-            fmt::format("it runs as {}, not as its file says: stop it before its UUID changes",
-                        hypervisor::to_string(other))};
+    return {
+        ErrorKind::conflict,
+        fmt::format("running as {}, which differs from config: stop it before changing its UUID",
+                    hypervisor::to_string(other))};
 }
 
 void note_and_mark(const Context& context, const DomainIdentity& identity,

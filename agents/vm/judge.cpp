@@ -15,36 +15,35 @@ using hypervisor::Memory;
 using hypervisor::PauseReason;
 
 constexpr const char* post_copy_broke =
-    "a post-copy migration broke: a part of its memory is on one host, the rest on the other";
+    "post-copy migration failed: the guest's memory is split between two hosts";
 
 Judgement judge_paused(const DomainView& domain) {
     if (domain.unconfirmed) {
         return {Verdict::failed,
-                "paused on its arrival by a live migration whose end nobody confirmed"};
+                "paused after an incoming live migration that was never confirmed"};
     }
     if (domain.unstarted) {
-        return {Verdict::failed, "created by a start that was given up; it never ran"};
+        return {Verdict::failed, "created by an aborted start; the guest never ran"};
     }
     switch (domain.pause) {
     case PauseReason::io_error:
-        return {Verdict::degraded, "paused by an I/O error, until its disks answer", true};
+        return {Verdict::degraded, "paused by an I/O error, waiting for storage", true};
     case PauseReason::user:
         return {Verdict::degraded,
-                fmt::format("paused by an administrator; \"virsh resume {}\" lets it go on",
+                fmt::format("paused by an administrator; run \"virsh resume {}\" to continue",
                             domain.identity.name)};
     case PauseReason::migration:
     case PauseReason::post_copy:
         if (domain.job == Job::migration_in || domain.job == Job::silent) {
-            return {Verdict::settling, "a live migration to this node has not ended"};
+            return {Verdict::settling, "a live migration to this node has not finished"};
         }
         if (domain.job == Job::migration_out) {
-            return {Verdict::settling, "a live migration to another node has not ended"};
+            return {Verdict::settling, "a live migration to another node has not finished"};
         }
-        return {Verdict::settling, "paused by a live migration that nobody drives any more"};
+        return {Verdict::settling, "paused by an abandoned live migration"};
     case PauseReason::saving:
         if (domain.job == Job::saving) {
-            return {Verdict::degraded,
-                    "stands still while it is saved, dumped or its snapshot is taken"};
+            return {Verdict::degraded, "paused for a save, dump or snapshot"};
         }
         [[fallthrough]];
     case PauseReason::starting:
@@ -67,14 +66,16 @@ Judgement judge_paused(const DomainView& domain) {
 Judgement judge_not_active(const Observation& seen, const std::string& how) {
     if (seen.process == Answer::present) {
         return {Verdict::failed,
-                fmt::format("libvirt does not know it as active, but its process {} is there",
-                            seen.guest_process.pid)};
+                fmt::format(
+                    "libvirt does not list the domain as active, but its process {} still exists",
+                    seen.guest_process.pid)};
     }
     if (seen.process == Answer::silent && !seen.process_error.empty()) {
-        return {Verdict::unknown,
-                fmt::format("libvirt does not know it as active, but whether its process is left "
-                            "is unknown: {}",
-                            seen.process_error)};
+        return {
+            Verdict::unknown,
+            fmt::format(
+                "libvirt does not list the domain as active, and its process cannot be checked: {}",
+                seen.process_error)};
     }
     return {Verdict::stopped, how};
 }
@@ -85,7 +86,7 @@ Judgement judge_memory(const DomainView& domain) {
         return {Verdict::healthy, {}};
     case Memory::arriving:
         return {Verdict::degraded,
-                "part of its memory is still on the host that it came from (post-copy)"};
+                "part of the guest's memory is still on the source host (post-copy)"};
     case Memory::lost:
         return {Verdict::failed, post_copy_broke};
     }
@@ -97,9 +98,8 @@ Judgement judge_domain(const Observation& seen) {
     switch (domain.state) {
     case DomainState::running:
         if (seen.process == Answer::present && seen.guest_process.stopped()) {
-            return {Verdict::failed,
-                    fmt::format("its process {} was stopped by a signal and stands still",
-                                seen.guest_process.pid)};
+            return {Verdict::failed, fmt::format("guest process {} was stopped by a signal",
+                                                 seen.guest_process.pid)};
         }
         return judge_memory(domain);
     case DomainState::paused:
@@ -109,11 +109,11 @@ Judgement judge_domain(const Observation& seen) {
     case DomainState::shut_off:
         return judge_not_active(seen, domain.detail);
     case DomainState::crashed:
-        return {Verdict::failed, "it crashed, and its remains were kept"};
+        return {Verdict::failed, "the guest crashed, and libvirt preserved its state"};
     case DomainState::suspended:
-        return {Verdict::degraded, "the guest put itself to sleep"};
+        return {Verdict::degraded, "the guest suspended itself"};
     case DomainState::unknown:
-        return {Verdict::unknown, "libvirt reports a state that this agent does not know"};
+        return {Verdict::unknown, "libvirt reports an unrecognized domain state"};
     }
     return {};
 }
@@ -122,15 +122,16 @@ Judgement judge_process(const Observation& seen) {
     switch (seen.process) {
     case Answer::present:
         if (seen.guest_process.stopped()) {
-            return {Verdict::failed, fmt::format("its process {} stands still, and {}",
+            return {Verdict::failed, fmt::format("guest process {} was stopped by a signal, and {}",
                                                  seen.guest_process.pid, seen.daemon_error)};
         }
-        return {Verdict::degraded, fmt::format("its process {} runs, but {}",
+        return {Verdict::degraded, fmt::format("guest process {} is running, but {}",
                                                seen.guest_process.pid, seen.daemon_error)};
     case Answer::absent:
         return {Verdict::stopped, {}};
     case Answer::silent:
-        return {Verdict::unknown, fmt::format("its state is unknown: {}", seen.daemon_error)};
+        return {Verdict::unknown,
+                fmt::format("the domain state is unknown: {}", seen.daemon_error)};
     }
     return {};
 }
@@ -142,12 +143,12 @@ Judgement judge(const Observation& seen) {
     case Answer::present:
         return judge_domain(seen);
     case Answer::absent:
-        return judge_not_active(
-            seen, seen.copied_from.empty()
-                      ? std::string()
-                      : fmt::format("config has the UUID of domain {}, which runs for another "
-                                    "resource: give it one of its own",
-                                    printable(seen.copied_from, 32)));
+        return judge_not_active(seen,
+                                seen.copied_from.empty()
+                                    ? std::string()
+                                    : fmt::format("config has the UUID of domain {}, which belongs "
+                                                  "to another resource: use a unique UUID",
+                                                  printable(seen.copied_from, 32)));
     case Answer::silent:
         return judge_process(seen);
     }

@@ -65,7 +65,7 @@ Status check_target(const Context& context, const Definition& definition, const 
         deadline.within(context.clock, std::min(target_timeout, deadline.left(context.clock) / 3)));
     if (!target) {
         return fail(target.error().kind,
-                    fmt::format("{} cannot take the guest: {}", node, target.error().message));
+                    fmt::format("{} cannot host the guest: {}", node, target.error().message));
     }
     return judge_target(definition, *target, node, context.settings.check_memory);
 }
@@ -95,7 +95,7 @@ void end_backup(const Context& context, const DomainIdentity& identity) {
     }
     const auto ended =
         context.hypervisor.abort_job(identity, soon(context, context.request.deadline));
-    log::warning("the backup of domain {} was ended for its migration: make it again{}",
+    log::warning("the backup of domain {} was aborted for migration and must be repeated{}",
                  identity.name, ended ? "" : " (" + ended.error().message + ")");
     poll_until(context.clock, context.request.deadline.within(context.clock, look_timeout),
                poll_interval, [&] { return !backed_up(); });
@@ -116,29 +116,29 @@ ocf::Outcome after_failed_migration(const Context& context, const Definition& de
         observe_settled(context, definition.identity,
                         context.request.deadline.within(context.clock, look_timeout), true);
     if (seen.daemon == Answer::silent) {
-        return sentence("where the guest runs is unknown");
+        return sentence("the guest's location is unknown");
     }
     const Judgement judgement = judge(seen);
     if (judgement.verdict == Verdict::healthy) {
         note_and_mark(context, definition.identity,
                       context.request.deadline.within(context.clock, look_timeout));
-        return sentence("the guest stayed and runs here");
+        return sentence("the guest is still running here");
     }
     const auto target =
         context.migrator.inspect_target(daemon_uri, definition, context.request.deadline);
     if (judgement.verdict == Verdict::stopped) {
         return sentence(target && target->already_active ? fmt::format("the guest is on {}", node)
-                                                         : "the guest runs here no more");
+                                                         : "the guest is no longer here");
     }
     const bool only_here = target && !target->already_active;
     if (only_here && seen.domain.pause == hypervisor::PauseReason::migration &&
         context.hypervisor.resume(definition.identity, context.request.deadline)) {
         note_and_mark(context, definition.identity,
                       context.request.deadline.within(context.clock, look_timeout));
-        return sentence("the guest stayed and runs here again");
+        return sentence("the guest was resumed on this node");
     }
     if (seen.domain.pause == hypervisor::PauseReason::migration) {
-        return sentence("the guest stands still here, and libvirt has not ended its migration");
+        return sentence("the guest is paused here, and libvirt has not finished the migration");
     }
     return sentence(judgement.reason);
 }
@@ -152,7 +152,7 @@ void end_block_copy(const Context& context, const DomainIdentity& identity) {
     }
     const auto ended = context.commands.run_ok(
         {{"virsh", "blockjob", "--abort", "--", identity.name, device}, {}, {}}, briefly(context));
-    log::notice("the copy of disk {} gives way to the migration: {}", device,
+    log::notice("aborting the copy of disk {} to allow migration: {}", device,
                 ended ? "cancelled" : ended.error().message);
 }
 
@@ -184,17 +184,18 @@ std::optional<ocf::Outcome> refuse_departure(const Context& context, const Defin
                                 "nothing to migrate: " + judgement.reason);
     }
     if (seen.domain.pause == hypervisor::PauseReason::saving) {
-        return ocf::Outcome::of(ocf::ExitCode::error, "not migrated: it " + judgement.reason);
+        return ocf::Outcome::of(ocf::ExitCode::error,
+                                "not migrated: the guest is " + judgement.reason);
     }
     // qemu would wait for its disks until the timeout.
     if (context.loss.read()) {
         if (auto answered =
                 probe_disks(context, definition, context.request.deadline, look_timeout);
             !answered) {
-            return ocf::Outcome::of(ocf::ExitCode::error,
-                                    fmt::format("not migrated: its disks do not answer this host: "
-                                                "{}",
-                                                answered.error().message));
+            return ocf::Outcome::of(
+                ocf::ExitCode::error,
+                fmt::format("not migrated: storage is unreachable from this host: {}",
+                            answered.error().message));
         }
     }
     return std::nullopt;
@@ -221,7 +222,8 @@ hypervisor::MigrationRequest request_for(const Settings& settings, const std::st
 ocf::Outcome VmAgent::migrate_to() {
     const std::string node(context_.request.meta("migrate_target"));
     if (node.empty()) {
-        return ocf::Outcome::of(ocf::ExitCode::invalid_argument, "migrate_to without a target");
+        return ocf::Outcome::of(ocf::ExitCode::invalid_argument,
+                                "migrate_to was called without a target node");
     }
     const auto definition = read_definition(context_.settings.config);
     if (!definition) {
@@ -263,7 +265,7 @@ ocf::Outcome VmAgent::migrate_to() {
     const auto migrated = context_.migrator.migrate(
         definition->identity, request,
         [&](const hypervisor::MigrationProgress& progress) {
-            log::info("migration to {}: {} of {} MiB to go, round {}", node,
+            log::info("migration to {}: {} of {} MiB remaining, iteration {}", node,
                       progress.remaining_bytes >> 20U, progress.total_bytes >> 20U,
                       progress.iteration);
         },
@@ -293,7 +295,8 @@ ocf::Outcome VmAgent::migrate_from() {
     // The guest arrives with the mark: until it is taken away, a monitor may find it left behind.
     const auto held = hold_migration(context_);
     if (!held) {
-        log::warning("its mark may stay until the next migration: {}", held.error().message);
+        log::warning("the migration marker may remain until the next migration: {}",
+                     held.error().message);
     }
     Judgement judgement;
     Observation seen;
@@ -314,7 +317,8 @@ ocf::Outcome VmAgent::migrate_from() {
     if (seen.daemon == Answer::silent) {
         return ocf::Outcome::of(
             ocf::ExitCode::error,
-            fmt::format("whether the guest arrived and runs is unknown: {}", seen.daemon_error));
+            fmt::format("cannot verify that the guest is running after migration: {}",
+                        seen.daemon_error));
     }
     switch (judgement.verdict) {
     case Verdict::healthy:

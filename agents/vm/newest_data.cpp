@@ -125,18 +125,19 @@ std::string sentence(const hypervisor::DiskDrift& drift, const std::string& doma
     const std::string target = printable(drift.target, 16);
     switch (drift.kind) {
     case hypervisor::DriftKind::overlay:
-        return fmt::format("disk {0} runs on the snapshot {1}, not on config's disk: virsh "
+        return fmt::format("disk {0} uses the snapshot {1}, not the disk in config: virsh "
                            "blockcommit {2} {0} --active --pivot",
                            target, short_name(drift.runs_on), printable(domain, 24));
     case hypervisor::DriftKind::moved:
-        return fmt::format("disk {} runs on {}, config says {}: put the first into config", target,
+        return fmt::format("disk {} uses {}, but config specifies {}: update config", target,
                            short_name(drift.runs_on), short_name(drift.file_says));
     case hypervisor::DriftKind::attached:
-        return fmt::format("disk {} was attached and is not in config: the next start lacks it",
-                           target);
+        return fmt::format(
+            "disk {} was attached but is not in config: it will be missing after a restart",
+            target);
     case hypervisor::DriftKind::detached:
-        return fmt::format("disk {} was detached and is in config: the next start has it again",
-                           target);
+        return fmt::format(
+            "disk {} was detached but is still in config: it will return after a restart", target);
     }
     return {};
 }
@@ -159,7 +160,8 @@ void NewestDataNote::write(const NewestData& newest) const {
         return replace_file(newest_, to_text(newest) + "\n", 0600);
     });
     if (!written) {
-        log::warning("where the newest data is could not be noted: {}", written.error().message);
+        log::warning("cannot record the location of the newest disk data: {}",
+                     written.error().message);
     }
 }
 

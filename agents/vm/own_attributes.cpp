@@ -51,7 +51,7 @@ Result<ocf::Request> with_own_attributes(ocf::Request request, process::CommandR
     });
     if (starts && !read) {
         return fail(ErrorKind::unreachable,
-                    "the CIB does not say where its newest data are: " + read.error().message);
+                    "cannot read the newest disk location from the CIB: " + read.error().message);
     }
     return request;
 }

@@ -70,7 +70,7 @@ void IdentityNote::write(const hypervisor::DomainIdentity& identity) const {
         return replace_file(file_, fmt::format("{}\n{}\n", identity.name, identity.uuid));
     });
     if (!written) {
-        log::warning("the domain's identity is not noted: {}", written.error().message);
+        log::warning("cannot record the domain's identity: {}", written.error().message);
     }
 }
 

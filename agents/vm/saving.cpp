@@ -107,8 +107,8 @@ Status StateFile::usable() const {
     }
     if (!*shared && !local_allowed_) {
         return fail(ErrorKind::conflict,
-                    fmt::format("parameter snapshot: {} is on a local file system; a state saved "
-                                "there is poison once the guest ran elsewhere",
+                    fmt::format("parameter snapshot: {} is on a local file system; restoring a "
+                                "stale state would corrupt the guest's disks",
                                 folder_.string()));
     }
     return {};
@@ -145,12 +145,12 @@ void set_stale_state_aside(const Context& context, const DomainIdentity& identit
     }
     const auto aside = state_file(context, identity).set_aside();
     if (!aside) {
-        log::error("a saved state that may be there must not be restored, its disks are newer: "
+        log::error("any remaining saved state is older than the disks and must not be restored: "
                    "remove it ({})",
                    aside.error().message);
     } else if (*aside) {
-        log::warning("a saved state was there while the guest runs: its disks are newer, so it is "
-                     "set aside as {}; remove it",
+        log::warning("found a saved state that is older than the running guest's disks and renamed "
+                     "it to {}; remove it",
                      (*aside)->string());
     }
 }
@@ -158,19 +158,19 @@ void set_stale_state_aside(const Context& context, const DomainIdentity& identit
 void drop_managed_save(const Context& context, const DomainIdentity& identity) {
     const auto dropped = context.maintenance.drop_managed_save(identity, briefly(context));
     if (!dropped) {
-        log::warning("what libvirt may have saved of domain {0} is older than its disks: remove it "
-                     "with \"virsh managedsave-remove {0}\" ({1})",
+        log::warning("any managed save image of domain {0} is older than its disks: remove it with "
+                     "\"virsh managedsave-remove {0}\" ({1})",
                      identity.name, dropped.error().message);
     } else if (*dropped) {
-        log::warning("libvirt had a saved memory of domain {}: its disks are newer now, so it was "
-                     "removed",
-                     identity.name);
+        log::warning(
+            "removed the managed save image of domain {} because it was older than the disks",
+            identity.name);
     }
 }
 
 bool save_configuration(const Context& context, const DomainIdentity& identity) {
     const auto warn = [](const Error& error) {
-        log::warning("the configuration is not saved: {}", error.message);
+        log::warning("cannot save the configuration: {}", error.message);
     };
     const auto live = context.maintenance.configuration(identity, briefly(context));
     if (!live) {
@@ -207,7 +207,7 @@ bool save_state(const Context& context, const DomainIdentity& identity) {
         return false;
     }
     if (auto usable = state.usable(); !usable) {
-        log::error("{}; the guest is shut down instead", usable.error().message);
+        log::error("{}; shutting the guest down instead", usable.error().message);
         return false;
     }
     const auto older = state.set_aside(); // what is there afterwards is of this save
@@ -223,10 +223,11 @@ bool save_state(const Context& context, const DomainIdentity& identity) {
     if (older && is_gone(observe(context, identity, briefly(context)))) {
         // Saved all the same, only late; libvirt marks a state that is not whole, and restores
         // none.
-        log::warning("{}; the guest is gone, so what was saved of it stays", saved.error().message);
+        log::warning("{}; keeping the saved state because the guest is no longer running",
+                     saved.error().message);
         return true;
     }
-    log::error("{}; the guest is shut down instead", saved.error().message);
+    log::error("{}; shutting the guest down instead", saved.error().message);
     state.remove(); // half a state is none
     return false;
 }

@@ -22,9 +22,9 @@ Status check_word(std::string_view parameter, std::string_view text, std::string
                also.find(c) != std::string_view::npos;
     });
     if (!fine) {
-        return fail(ErrorKind::invalid_config, fmt::format("parameter {}: \"{}\" has characters "
-                                                           "that do not belong there",
-                                                           parameter, printable(text)));
+        return fail(ErrorKind::invalid_config,
+                    fmt::format("parameter {}: \"{}\" contains invalid characters", parameter,
+                                printable(text)));
     }
     return {};
 }
@@ -47,8 +47,8 @@ Status check_paths(std::string_view parameter, std::span<const std::string> path
 Status check_printable(std::string_view parameter, const std::string& text) {
     if (printable(text) != text) {
         return fail(ErrorKind::invalid_config,
-                    fmt::format("parameter {}: \"{}\" has characters that cannot be printed",
-                                parameter, printable(text)));
+                    fmt::format("parameter {}: \"{}\" contains non-printable characters", parameter,
+                                printable(text)));
     }
     return {};
 }
@@ -57,7 +57,7 @@ Status check_printable(std::string_view parameter, const std::string& text) {
 Status check_has(std::string_view parameter, const std::string& text, std::string_view mark) {
     if (!text.empty() && text.find(mark) == std::string::npos) {
         return fail(ErrorKind::invalid_config,
-                    fmt::format("parameter {}: \"{}\" is no URI, it lacks a \"{}\"", parameter,
+                    fmt::format("parameter {}: \"{}\" is not a URI: \"{}\" is missing", parameter,
                                 printable(text), mark));
     }
     return {};
@@ -76,20 +76,21 @@ constexpr auto drivers = std::to_array<std::string_view>(
 Status check_hypervisor(const std::string& uri) {
     const std::string_view whole = std::string_view(uri).substr(0, uri.find('?'));
     if (whole.find(":/") == std::string_view::npos) {
-        return fail(ErrorKind::invalid_config,
-                    fmt::format("parameter hypervisor: \"{}\" is no libvirt URI", printable(uri)));
-    }
-    if (!names_driver(uri)) {
         return fail(
             ErrorKind::invalid_config,
-            fmt::format("parameter hypervisor: \"{}\" names no driver of libvirt", printable(uri)));
+            fmt::format("parameter hypervisor: \"{}\" is not a libvirt URI", printable(uri)));
+    }
+    if (!names_driver(uri)) {
+        return fail(ErrorKind::invalid_config,
+                    fmt::format("parameter hypervisor: \"{}\" does not name a libvirt driver",
+                                printable(uri)));
     }
     const std::string_view path = whole.substr(whole.rfind('/'));
     if (uri.starts_with("qemu") && path != "/system" && path != "/session" && path != "/embed") {
-        return fail(ErrorKind::invalid_config,
-                    fmt::format("parameter hypervisor: \"{}\" ends in none of /system, /session, "
-                                "/embed",
-                                printable(uri)));
+        return fail(
+            ErrorKind::invalid_config,
+            fmt::format("parameter hypervisor: \"{}\" must end in /system, /session or /embed",
+                        printable(uri)));
     }
     return {};
 }
@@ -103,7 +104,7 @@ Status check(const Settings& settings) {
     TRY(check_hypervisor(settings.hypervisor));
     if (!settings.state_folder.empty() && settings.force_stop) {
         return fail(ErrorKind::invalid_config,
-                    "parameters snapshot and force_stop contradict each other: set one of them");
+                    "parameters snapshot and force_stop are mutually exclusive");
     }
     const MigrationSettings& migration = settings.migration;
     const std::vector<std::string> folder = as_list(settings.state_folder);
@@ -161,7 +162,7 @@ Result<std::vector<ShutdownMode>> parse_shutdown_modes(std::string_view text) {
         }
         if (!known) {
             return fail(ErrorKind::invalid_config,
-                        fmt::format("parameter shutdown_mode: \"{}\" is none of agent, acpi, "
+                        fmt::format("parameter shutdown_mode: \"{}\" is not one of agent, acpi, "
                                     "initctl, signal, paravirt",
                                     printable(word)));
         }
@@ -190,7 +191,7 @@ Result<Settings> read_settings(const ocf::Request& request) {
     } else if (!lenient) {
         return fail(modes.error());
     } else {
-        log::warning("{}; going on with agent,acpi", modes.error().message);
+        log::warning("{}; continuing with agent,acpi", modes.error().message);
     }
     if (auto checked = check(settings); !checked && !lenient) {
         return fail(checked.error());

@@ -39,8 +39,8 @@ void warn_of_balloon(const hypervisor::Definition& definition) {
         std::any_of(definition.disks.begin(), definition.disks.end(),
                     [](const auto& disk) { return disk.kind == hypervisor::DiskKind::iscsi; });
     if (definition.balloon && networked) {
-        log::warning("domain {} has a memory balloon: a guest that is squeezed swaps to its LUN, "
-                     "and each of these writes crosses the mirror; see <memballoon model='none'/>",
+        log::warning("domain {} has a memory balloon: a ballooned guest swaps to its LUN, which "
+                     "adds replication traffic; consider <memballoon model='none'/>",
                      definition.identity.name);
     }
 }
@@ -52,7 +52,7 @@ Result<std::filesystem::path> restore(const Context& context, const StateFile& s
     if (!taken) {
         return taken;
     }
-    log::notice("the guest goes on from {}", taken->string());
+    log::notice("restoring the guest from {}", taken->string());
     return context.maintenance.restore(*taken, deadline).map([&] { return *taken; });
 }
 
@@ -79,7 +79,7 @@ Result<std::optional<std::filesystem::path>> bring(const Context& context,
             if (restored || restored.error().kind == ErrorKind::timeout) {
                 return restored.map([](const auto& taken) { return std::optional(taken); });
             }
-            log::error("{}; it starts cold", restored.error().message);
+            log::error("{}; booting the guest instead", restored.error().message);
         }
     }
     if (!context.settings.revert_to.empty()) {
@@ -108,7 +108,7 @@ void undo_launch(const Context& context, const DomainIdentity& identity) {
                                                       context.request.deadline);
     const auto killed = context.processes.signal(identity, hypervisor::KillMode::kill);
     if (!destroyed || !killed) {
-        log::warning("the start that did not end may still go on: {}",
+        log::warning("the unfinished start may still be in progress: {}",
                      (!destroyed ? destroyed : killed).error().message);
     }
 }
@@ -144,7 +144,7 @@ Status launch_when_free(const Context& context, const Definition& definition) {
         const bool again = !up && hypervisor::may_pass(up.error());
         if (again && !told) {
             told = true;
-            log::notice("it is tried again: {}", up.error().message);
+            log::notice("retrying: {}", up.error().message);
         }
         return !again;
     });
@@ -166,7 +166,7 @@ Status check_host(const Context& context, const Definition& definition, const De
     }
     const auto resources = context.hypervisor.resources(deadline.within(context.clock, timeout));
     if (!resources) {
-        log::info("free memory is not known: {}", resources.error().message);
+        log::info("cannot determine free memory: {}", resources.error().message);
         return {};
     }
     if (definition.memory_kib > resources->free_memory_kib) {
@@ -198,7 +198,7 @@ Status wait_for_disks(const Context& context, const Definition& definition) {
     });
     if (!there) {
         return fail(ErrorKind::unreachable,
-                    fmt::format("its storage is not there: {}", answered.error().message));
+                    fmt::format("storage is unavailable: {}", answered.error().message));
     }
     return {};
 }
@@ -224,10 +224,11 @@ ocf::Outcome verify_started(const Context& context, const Definition& definition
     if (up && judgement.verdict == Verdict::healthy) {
         return ocf::Outcome::ok();
     }
-    return ocf::Outcome::of(ocf::ExitCode::error,
-                            judgement.verdict == Verdict::stopped
-                                ? fmt::format("it ended right after its start {}", judgement.reason)
-                                : judgement.reason);
+    return ocf::Outcome::of(
+        ocf::ExitCode::error,
+        judgement.verdict == Verdict::stopped
+            ? fmt::format("the guest stopped right after starting {}", judgement.reason)
+            : judgement.reason);
 }
 
 ocf::Outcome start_stopped(const Context& context, const Definition& definition) {
@@ -241,8 +242,9 @@ ocf::Outcome start_stopped(const Context& context, const Definition& definition)
         return ocf::Outcome::of(ready.error());
     }
     if (is_given_up(context, definition, context.request.deadline)) {
-        return ocf::Outcome::of(ocf::ExitCode::error,
-                                "its disks do not answer this host, but others: it starts there");
+        return ocf::Outcome::of(
+            ocf::ExitCode::error,
+            "storage is reachable only from other hosts: the guest must start elsewhere");
     }
     if (auto waited = wait_for_disks(context, definition); !waited) {
         return ocf::Outcome::of(waited.error());
@@ -264,7 +266,8 @@ ocf::Outcome start_stopped(const Context& context, const Definition& definition)
     // It comes with a mark: until that is taken away, a monitor may find it left behind.
     const auto held = hold_migration(context);
     if (!held) {
-        log::warning("its mark may stay until the next migration: {}", held.error().message);
+        log::warning("the migration marker may remain until the next migration: {}",
+                     held.error().message);
     }
     const NewestData newest = still_used(known_newest_data(context), definition.disks);
     const bool outdated = parse_newest_data(context.request.meta(newest_data_attribute)) != newest;

@@ -24,17 +24,17 @@ constexpr Milliseconds call_timeout{5000};
 
 std::string what_holds(const Observation& seen) {
     if (seen.process == Answer::present) {
-        return fmt::format("process {} of the guest is in state {} and does not end",
+        return fmt::format("guest process {} is in state {} and cannot be killed",
                            seen.guest_process.pid, seen.guest_process.state);
     }
     if (!seen.process_error.empty() && !is_active(seen)) {
-        return fmt::format("whether the guest's process is gone is unknown: {}",
+        return fmt::format("cannot verify that the guest process has exited: {}",
                            seen.process_error);
     }
     if (seen.daemon == Answer::silent) {
-        return fmt::format("nobody says whether the guest is gone: {}", seen.daemon_error);
+        return fmt::format("cannot verify that the guest has stopped: {}", seen.daemon_error);
     }
-    return fmt::format("libvirt does not end it: it is {}",
+    return fmt::format("libvirt failed to stop the domain: it is {}",
                        hypervisor::to_string(seen.domain.state));
 }
 
@@ -59,7 +59,7 @@ bool ask(const Context& context, const DomainIdentity& identity, hypervisor::Shu
     progress.asked |= asked.has_value();
     progress.modes_not_offered += !asked && asked.error().kind == ErrorKind::conflict ? 1 : 0;
     log::info("domain {} {} to shut down by {}{}", identity.name,
-              asked ? "was asked" : "cannot be asked", hypervisor::to_string(mode),
+              asked ? "was asked" : "could not be asked", hypervisor::to_string(mode),
               asked ? "" : ": " + asked.error().message);
     return asked.has_value();
 }
@@ -117,7 +117,7 @@ void take(const Context& context, StopStep step, const DomainIdentity& identity,
     case StopStep::abort_job:
         progress.job_aborted = true;
         if (hypervisor.abort_job(identity, soon)) {
-            log::notice("domain {}: what libvirt did with it was aborted for the stop",
+            log::notice("domain {}: aborted the active libvirt job in order to stop it",
                         identity.name);
         }
         return;
@@ -267,8 +267,8 @@ ocf::Outcome stop_every_self(const Context& context, const DomainIdentity& ident
 
 ocf::Outcome VmAgent::stop() {
     if (!context_.note.read() && !has_driver(context_)) {
-        log::warning("libvirt has no driver for the hypervisor {}, and nothing was started by it "
-                     "since this host booted: correct the parameter hypervisor",
+        log::warning("libvirt has no driver for {}, and the guest has not been started on this "
+                     "host since boot: correct the parameter hypervisor",
                      context_.settings.hypervisor);
         return ocf::Outcome::ok();
     }

@@ -53,7 +53,7 @@ bool lacks_a_connection(const Context& context, const Definition& definition,
     }
     auto running = running_definition(context, definition.identity, deadline);
     if (!running) {
-        log::info("which disks the guest has is not known: {}", running.error().message);
+        log::info("cannot list the guest's disks: {}", running.error().message);
         return false;
     }
     std::erase_if(running->disks, [](const hypervisor::Disk& disk) { return disk.removable; });
@@ -78,12 +78,11 @@ Judgement watch_connection(const Context& context, const std::optional<StorageLo
     if (!stuck) {
         return judgement;
     }
-    const std::string how_long =
-        fmt::format("it has had no connection to one of its disks for {} s, though they answer "
-                    "this host",
-                    seconds(now - loss.since));
-    return loss.given_up ? Judgement{Verdict::failed, how_long + ": it is restarted"}
-                         : Judgement{Verdict::degraded, how_long + ": restart it"};
+    const std::string how_long = fmt::format(
+        "the guest has been disconnected from a disk for {} s, although this host can reach it",
+        seconds(now - loss.since));
+    return loss.given_up ? Judgement{Verdict::failed, how_long + ": restarting the guest"}
+                         : Judgement{Verdict::degraded, how_long + ": restart the guest"};
 }
 
 std::vector<std::string> other_hosts(const Context& context, const Deadline& deadline) {
@@ -91,7 +90,7 @@ std::vector<std::string> other_hosts(const Context& context, const Deadline& dea
         {.argv = {tool(context, "crm_node"), "--partition"}, .input = {}, .environment = {}},
         deadline.within(context.clock, question_timeout));
     if (!members) {
-        log::info("which hosts could take the guest is not known: {}", members.error().message);
+        log::info("cannot determine which hosts could run the guest: {}", members.error().message);
         return {};
     }
     std::vector<std::string> hosts = split(*members);
@@ -137,7 +136,7 @@ std::string find_host_with_storage(const Context& context, const Definition& def
         if (opened) {
             return node;
         }
-        log::info("the guest's disks, looked at from {}: {}", node, opened.error().message);
+        log::info("storage check from {}: {}", node, opened.error().message);
         // Hosts without a daemon, storage hosts say, have no word in this.
         only_one &= opened.error().kind == ErrorKind::unreachable ||
                     opened.error().kind == ErrorKind::permission;
@@ -182,12 +181,12 @@ Judgement resume_if_disks_answer(const Context& context, const Definition& defin
     context.clock.pause(time_to_fail_again);
     Judgement after = judge(observe(context, definition.identity, deadline));
     if (after.verdict == Verdict::healthy) {
-        log::notice("domain {} was paused by an I/O error; its disks answer, so it was resumed",
+        log::notice("resumed domain {} after an I/O error: its disks are reachable again",
                     definition.identity.name);
     }
     if (!full.empty() && after.resumable) {
-        after.reason = fmt::format("paused, because there is no space left for its disk {}: make "
-                                   "room there; it is tried again",
+        after.reason = fmt::format("paused because there is no space left for disk {}: free some "
+                                   "space; the write will be retried",
                                    printable(full, 16));
     }
     return after;
@@ -230,9 +229,10 @@ Judgement watch_storage(const Context& context, const Definition& definition,
                     LossStep::give_up;
     context.loss.write(loss);
     const std::string how_long =
-        fmt::format("its disks have not answered this host for {} s", seconds(lasted));
+        fmt::format("storage has been unreachable from this host for {} s", seconds(lasted));
     if (loss.given_up) {
-        return {Verdict::failed, how_long + ", but open on others: it is restarted there"};
+        return {Verdict::failed,
+                how_long + ", but other hosts can reach it: restarting the guest elsewhere"};
     }
     // A move is no news; and Pacemaker waits long for a degraded monitor that another DC cancels
     // (decision 0051).
@@ -282,7 +282,7 @@ bool DiskOutage::look() {
 }
 
 std::string DiskOutage::sentence() {
-    return fmt::format("its disks did not answer for {} s", longest_lun_move.count() / 1000);
+    return fmt::format("storage was unreachable for {} s", longest_lun_move.count() / 1000);
 }
 
 /// A login alone may be slow on a busy target that serves the guest well.

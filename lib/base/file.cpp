@@ -216,11 +216,10 @@ Status make_state_folder(const std::filesystem::path& folder) {
     const bool others_write =
         (info.st_mode & S_IWOTH) != 0 || ((info.st_mode & S_IWGRP) != 0 && info.st_gid != 0);
     if (!S_ISDIR(info.st_mode) || !is_ours(info) || others_write) {
-        return fail(
-            ErrorKind::permission,
-            fmt::format("{} is not a folder that only root can write to: run chown root and "
-                        "chmod go-w on it",
-                        folder.string()));
+        return fail(ErrorKind::permission,
+                    fmt::format("{} must be a directory that only root can write to: run chown "
+                                "root and chmod go-w on it",
+                                folder.string()));
     }
     return {};
 }
@@ -261,7 +260,7 @@ Result<FileDescriptor> try_lock_file(const std::filesystem::path& path) {
     if (::fstat(file->get(), &info) == 0 && (info.st_mode & (S_IRWXG | S_IRWXO)) != 0 &&
         (!S_ISREG(info.st_mode) || ::fchmod(file->get(), 0600) != 0)) {
         return fail(ErrorKind::permission,
-                    fmt::format("{} can be opened by others, and so locked", path.string()));
+                    fmt::format("{} can be opened and locked by other users", path.string()));
     }
     if (::flock(file->get(), LOCK_EX | LOCK_NB) != 0) {
         if (errno == EWOULDBLOCK) {

@@ -18,7 +18,7 @@ Result<sockaddr_un> address_of(const std::string& file) {
     sockaddr_un address{};
     address.sun_family = AF_UNIX;
     if (file.size() >= sizeof address.sun_path) {
-        return fail(ErrorKind::invalid_config, "the path of the socket is too long");
+        return fail(ErrorKind::invalid_config, "the socket path is too long");
     }
     file.copy(address.sun_path, file.size());
     return address;
@@ -60,7 +60,7 @@ Result<FileDescriptor> listen_locally(const std::filesystem::path& file, SocketK
     const sockaddr_un address = TRY(address_of(file));
     if (connect_locally(file, kind)) {
         return fail(ErrorKind::conflict,
-                    "it runs already on this host, and answers at " + file.string());
+                    "another instance is already listening on " + file.string());
     }
     ::unlink(file.c_str());
     FileDescriptor socket = make_socket(kind);

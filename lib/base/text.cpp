@@ -276,11 +276,11 @@ Result<std::uint64_t> parse_data_size(std::string_view amount, std::string_view 
     const auto bytes = bytes_per_unit(unit);
     if (!bytes) {
         return fail(ErrorKind::invalid_config,
-                    fmt::format("\"{}\" is no unit of memory", printable(unit)));
+                    fmt::format("\"{}\" is not a memory unit", printable(unit)));
     }
     const auto whole = static_cast<std::uint64_t>(count);
     if (whole > most / *bytes) {
-        return fail(ErrorKind::invalid_config, "more than any machine has");
+        return fail(ErrorKind::invalid_config, "the size is too large");
     }
     return whole * *bytes;
 }

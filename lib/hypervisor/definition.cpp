@@ -24,7 +24,7 @@ Result<std::string> read_name(const xml::Element& domain) {
     });
     if (odd || name.size() > name_limit || name == "." || name == "..") {
         return fail(ErrorKind::invalid_config,
-                    fmt::format("\"{}\" cannot be the name of a domain", printable(name)));
+                    fmt::format("\"{}\" is not a valid domain name", printable(name)));
     }
     return name;
 }
@@ -45,7 +45,8 @@ Result<std::string> read_uuid(const xml::Element& domain) {
         return std::string();
     }
     if (digits.size() != 32) {
-        return fail(ErrorKind::invalid_config, fmt::format("\"{}\" is no UUID", printable(text)));
+        return fail(ErrorKind::invalid_config,
+                    fmt::format("\"{}\" is not a UUID", printable(text)));
     }
     for (const std::size_t at : {20U, 16U, 12U, 8U}) {
         digits.insert(at, 1, '-');
@@ -194,7 +195,7 @@ Status check_disks(const std::vector<Disk>& disks) {
                 (disk->read_only && other->read_only) || (disk->shareable && other->shareable);
             if (same && !harmless) {
                 return fail(ErrorKind::invalid_config,
-                            fmt::format("the disks {} and {} are the same storage ({})",
+                            fmt::format("the disks {} and {} use the same storage ({})",
                                         printable(other->target), printable(disk->target),
                                         printable(disk->source)));
             }
@@ -293,7 +294,7 @@ bool share_storage(const Definition& a, const Definition& b) {
 Result<Definition> parse_definition(std::string_view xml) {
     constexpr std::size_t limit = 4UL * 1024UL * 1024UL; // VIR_NET_MESSAGE_STRING_MAX of libvirt
     if (xml.size() > limit) {
-        return fail(ErrorKind::invalid_config, "the XML is too large: libvirt takes 4 MiB");
+        return fail(ErrorKind::invalid_config, "the XML is too large: libvirt's limit is 4 MiB");
     }
     const auto document = TRY(xml::parse(xml));
     const xml::Element domain = xml::root_of(document);
@@ -306,7 +307,7 @@ Result<Definition> parse_definition(std::string_view xml) {
                               parse_integer(domain.child("vcpu").text(), 1, 65535).value_or(1)),
                           .xml = std::string(xml)};
     if (definition.type.empty()) {
-        return fail(ErrorKind::invalid_config, "<domain> says no type");
+        return fail(ErrorKind::invalid_config, "<domain> has no type attribute");
     }
     definition.huge_pages = static_cast<bool>(domain.child("memoryBacking").child("hugepages"));
     read_devices(domain.child("devices"), definition);

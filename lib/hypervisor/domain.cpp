@@ -48,13 +48,13 @@ std::string_view to_string(PauseReason reason) {
     case PauseReason::post_copy:
         return "a post-copy migration";
     case PauseReason::post_copy_failed:
-        return "a post-copy migration that failed";
+        return "a failed post-copy migration";
     case PauseReason::starting:
-        return "its start";
+        return "startup";
     case PauseReason::saving:
         return "a save, snapshot or dump";
     case PauseReason::guest_panicked:
-        return "a panic of the guest's kernel";
+        return "a guest kernel panic";
     case PauseReason::watchdog:
         return "its watchdog";
     case PauseReason::other:
@@ -76,7 +76,7 @@ std::string_view to_string(ShutdownMode mode) {
     case ShutdownMode::paravirt:
         return "paravirt";
     case ShutdownMode::automatic:
-        return "libvirt's own choice";
+        return "libvirt's default method";
     }
     return "acpi";
 }

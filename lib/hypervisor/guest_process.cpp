@@ -264,7 +264,7 @@ std::optional<Definition> QemuProcesses::copied_from(const DomainIdentity& ident
 }
 
 Result<std::optional<GuestProcess>> NoGuestProcesses::find(const DomainIdentity&) {
-    return fail(ErrorKind::not_installed, "guests of this driver are no processes of this host");
+    return fail(ErrorKind::not_installed, "guests of this driver do not run as host processes");
 }
 
 std::optional<GuestProcess> NoGuestProcesses::glance(const DomainIdentity&) {
@@ -272,7 +272,7 @@ std::optional<GuestProcess> NoGuestProcesses::glance(const DomainIdentity&) {
 }
 
 Result<bool> NoGuestProcesses::any(std::string_view) {
-    return fail(ErrorKind::not_installed, "guests of this driver are no processes of this host");
+    return fail(ErrorKind::not_installed, "guests of this driver do not run as host processes");
 }
 
 std::optional<DomainIdentity> NoGuestProcesses::find_marked(std::string_view) {
@@ -284,7 +284,7 @@ std::optional<Definition> NoGuestProcesses::copied_from(const DomainIdentity&, s
 }
 
 Status NoGuestProcesses::signal(const DomainIdentity&, KillMode) {
-    return fail(ErrorKind::not_installed, "guests of this driver are no processes of this host");
+    return fail(ErrorKind::not_installed, "guests of this driver do not run as host processes");
 }
 
 } // namespace twinsite::hypervisor

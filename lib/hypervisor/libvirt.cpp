@@ -30,7 +30,7 @@ Result<std::string> mark_in(virDomainPtr domain) {
     if (code == VIR_ERR_NO_DOMAIN_METADATA || code == VIR_ERR_NO_SUPPORT) {
         return "";
     }
-    return fail(last_error("mark of the domain"));
+    return fail(last_error("domain metadata"));
 }
 
 /// Paused, and not by something that a migration under way explains.
@@ -215,7 +215,7 @@ Found Libvirt::find_marked(std::string_view resource, const Deadline& deadline) 
 
 Status Libvirt::mark(const DomainIdentity& identity, std::string_view resource, Mark mark,
                      const Deadline& deadline) {
-    return implementation_->act(identity, deadline, "mark of domain " + identity.name,
+    return implementation_->act(identity, deadline, "metadata of domain " + identity.name,
                                 [text = mark_text(resource, mark)](virDomainPtr domain) {
                                     return virDomainSetMetadata(
                                         domain, VIR_DOMAIN_METADATA_ELEMENT, text.c_str(),

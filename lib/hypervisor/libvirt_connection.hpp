@@ -57,7 +57,7 @@ public:
         auto result = start<T>(std::move(function)).wait(clock_, deadline);
         if (!result) {
             abandon();
-            return fail(ErrorKind::timeout, "libvirt (" + uri_ + ") did not answer in time");
+            return fail(ErrorKind::timeout, "libvirt (" + uri_ + ") did not respond in time");
         }
         if (!*result && result->error().kind == ErrorKind::unreachable) {
             abandon();

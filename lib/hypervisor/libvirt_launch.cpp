@@ -32,10 +32,9 @@ Error explained(virConnectPtr open, const DomainIdentity& identity, Error error)
             look_up(open, {.name = identity.name, .uuid = by_name ? "" : identity.uuid});
         const DomainIdentity there = found ? identity_of(found->get()) : identity;
         if (there != identity && virDomainIsActive(found->get()) == 0) {
-            return {ErrorKind::conflict,
-                    fmt::format("libvirt has another definition with its {}: \"virsh undefine {}\" "
-                                "takes it away",
-                                what, there.name)};
+            return {ErrorKind::conflict, fmt::format("libvirt has another definition with the same "
+                                                     "{}: remove it with \"virsh undefine {}\"",
+                                                     what, there.name)};
         }
     }
     return error;
@@ -88,7 +87,7 @@ Status Libvirt::create(const std::string& xml, std::string_view resource,
                 domain.reset(virDomainCreateXML(open, launched.c_str(), 0));
             }
             if (!domain) {
-                return fail(explained(open, identity, last_error("libvirt does not start it")));
+                return fail(explained(open, identity, last_error("libvirt failed to start it")));
             }
             return {};
         });
@@ -129,7 +128,7 @@ Status Libvirt::open_disks_on(const std::string& daemon_uri, const Definition& d
                                  connection.get(), xml.c_str(),
                                  VIR_DOMAIN_START_PAUSED | VIR_DOMAIN_START_AUTODESTROY));
                              if (!trial) {
-                                 return fail(last_error("the disks do not open there"));
+                                 return fail(last_error("that host cannot open the disks"));
                              }
                              virDomainDestroy(trial.get());
                              return {};

@@ -53,10 +53,11 @@ Result<std::string> xml_of(virDomainPtr domain, unsigned flags) {
 /// Of a domain that is defined libvirt gives its definition, which is not how it runs.
 Result<std::string> configuration_of(virDomainPtr domain) {
     if (virDomainIsActive(domain) != 1 || virDomainIsPersistent(domain) != 0) {
-        return fail(ErrorKind::conflict,
-                    fmt::format("domain {} is not active, or libvirt has a definition of its own "
-                                "for it (virsh dominfo)",
-                                virDomainGetName(domain)));
+        return fail(
+            ErrorKind::conflict,
+            fmt::format(
+                "domain {} is inactive or has a persistent definition in libvirt (virsh dominfo)",
+                virDomainGetName(domain)));
     }
     return xml_of(domain,
                   VIR_DOMAIN_XML_SECURE | VIR_DOMAIN_XML_INACTIVE | VIR_DOMAIN_XML_MIGRATABLE)
@@ -96,7 +97,7 @@ Result<Json> converse(virConnectPtr open, const DomainIdentity& identity, const 
     const Json json = Json::parse(answer.get(), nullptr, false);
     if (!json.is_object() || !json.contains("return")) {
         return fail(ErrorKind::protocol,
-                    fmt::format("guest agent: it answered \"{}\"", printable(answer.get())));
+                    fmt::format("guest agent: unexpected reply \"{}\"", printable(answer.get())));
     }
     return json["return"];
 }
@@ -177,7 +178,7 @@ Result<bool> Libvirt::drop_managed_save(const DomainIdentity& identity, const De
             }
             return virDomainManagedSaveRemove(domain.get(), 0) == 0
                        ? Result<bool>(true)
-                       : fail(last_error("its managed save"));
+                       : fail(last_error("managed save image"));
         });
 }
 
@@ -191,7 +192,7 @@ Result<std::string> Libvirt::full_disk(const DomainIdentity& identity, const Dea
                                           : virDomainGetDiskErrors(domain.get(), errors.data(),
                                                                    static_cast<unsigned>(disks), 0);
             if (failed < 0) {
-                return fail(last_error("errors of its disks"));
+                return fail(last_error("disk errors"));
             }
             std::string full;
             for (const virDomainDiskError& each : std::span(errors).first(failed)) {
@@ -229,7 +230,7 @@ Status Libvirt::ping(const DomainIdentity& identity, const Deadline& deadline) {
 Result<int> Libvirt::run(const DomainIdentity& identity, const std::vector<std::string>& argv,
                          const Deadline& deadline) {
     if (argv.empty()) {
-        return fail(ErrorKind::invalid_config, "no command for the guest");
+        return fail(ErrorKind::invalid_config, "the guest command is empty");
     }
     Clock& clock = implementation_->connection.clock();
     const auto ask = [&](const Json& command) {
@@ -246,7 +247,7 @@ Result<int> Libvirt::run(const DomainIdentity& identity, const std::vector<std::
                    {"arg", std::vector<std::string>(argv.begin() + 1, argv.end())}}}}));
     const Json question = {{"execute", "guest-exec-status"},
                            {"arguments", {{"pid", number_in(begun, "pid", -1)}}}};
-    constexpr const char* overdue = "the check in the guest did not end in time";
+    constexpr const char* overdue = "the check in the guest timed out";
     while (!deadline.passed(clock)) {
         const auto status = ask(question);
         if (!status && status.error().kind == ErrorKind::timeout) {

@@ -115,7 +115,7 @@ public:
     /// What to add to a report of a migration that does not end; "" when the limit is set.
     [[nodiscard]] std::string problem() const {
         const std::string& why = connections_ ? problem_ : connections_.error().message;
-        return why.empty() ? "" : fmt::format("; its connection has no limit: {}", why);
+        return why.empty() ? "" : fmt::format("; cannot set a timeout on its connection: {}", why);
     }
 
 private:
@@ -257,7 +257,7 @@ Status migrate(LibvirtConnection& connection, const DomainIdentity& identity,
         return fail(ErrorKind::timeout, "the migration was aborted at its deadline");
     }
     return fail(ErrorKind::timeout,
-                "the migration did not end at its deadline, aborted or not" + peer.problem());
+                "the migration timed out, and its abort was not confirmed" + peer.problem());
 }
 
 } // namespace twinsite::hypervisor

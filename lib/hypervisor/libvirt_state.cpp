@@ -108,7 +108,7 @@ Result<Job> job_of(virDomainPtr domain) {
         if (last_error_code() == VIR_ERR_OPERATION_INVALID) {
             return Job::migration_in;
         }
-        return fail(last_error("job of the domain"));
+        return fail(last_error("domain job"));
     }
     if (type == VIR_DOMAIN_JOB_NONE) {
         return Job::none;

@@ -115,12 +115,12 @@ Result<HostResources> resources_of(virConnectPtr connection) {
     if (virNodeGetMemoryStats(connection, VIR_NODE_MEMORY_STATS_ALL_CELLS, nullptr, &count, 0) !=
             0 ||
         count <= 0) {
-        return fail(last_error("memory of the host"));
+        return fail(last_error("host memory"));
     }
     std::vector<virNodeMemoryStats> statistics(static_cast<std::size_t>(count));
     if (virNodeGetMemoryStats(connection, VIR_NODE_MEMORY_STATS_ALL_CELLS, statistics.data(),
                               &count, 0) != 0) {
-        return fail(last_error("memory of the host"));
+        return fail(last_error("host memory"));
     }
     HostResources resources;
     for (const virNodeMemoryStats& entry : statistics) {

@@ -71,7 +71,7 @@ Result<FileDescriptor> connect_address(const Address& address, const std::string
     pollfd waiting{.fd = handle.get(), .events = POLLOUT, .revents = 0};
     const int ready = ::poll(&waiting, 1, static_cast<int>(deadline.left(clock).count()));
     if (ready == 0) {
-        return fail(ErrorKind::timeout, fmt::format("{}: no answer", name));
+        return fail(ErrorKind::timeout, fmt::format("{}: no response", name));
     }
     int error = 0;
     socklen_t size = sizeof error;

@@ -136,7 +136,7 @@ public:
     Status log_in(const Login& login, const Deadline& deadline) {
         if (!context_ || library().set_targetname(context(), login.target.c_str()) != 0 ||
             library().set_session_type(context(), ISCSI_SESSION_NORMAL) != 0) {
-            return fail(ErrorKind::internal, "libiscsi gives no context");
+            return fail(ErrorKind::internal, "cannot create a libiscsi context");
         }
         library().set_noautoreconnect(context(), 1);
         if (!login.incoming.empty()) {
@@ -160,8 +160,9 @@ public:
         library().set_timeout(context(), static_cast<int>(timeout.count()));
         const Task task(library().inquiry_sync(context(), lun_, 1, serial_page, answer_size));
         if (!good(task)) {
-            return fail(ErrorKind::internal,
-                        fmt::format("LUN {} does not tell its serial: {}", lun_, last_error()));
+            return fail(
+                ErrorKind::internal,
+                fmt::format("cannot read the serial number of LUN {}: {}", lun_, last_error()));
         }
         const auto* page =
             static_cast<const scsi_inquiry_unit_serial_number*>(library().unmarshall(task.get()));
@@ -179,7 +180,7 @@ public:
                        : nullptr;
         if (capacity == nullptr) {
             return fail(ErrorKind::internal,
-                        fmt::format("LUN {} does not tell its size: {}", lun_, last_error()));
+                        fmt::format("cannot read the size of LUN {}: {}", lun_, last_error()));
         }
         const auto block = static_cast<int>(capacity->block_length);
         // libiscsi counts in whole seconds, the one that has begun too.
@@ -192,7 +193,8 @@ public:
         if (limit.passed(clock_)) {
             return fail(
                 ErrorKind::timeout,
-                fmt::format("LUN {} keeps a read waiting: what is below it does not answer", lun_));
+                fmt::format("a read from LUN {} timed out: its backing device is not responding",
+                            lun_));
         }
         return reserved(read) ? Status()
                               : fail(ErrorKind::internal,
@@ -230,7 +232,7 @@ private:
                 continue;
             }
             if (ready <= 0) {
-                return fail(ErrorKind::timeout, "the target did not answer the login");
+                return fail(ErrorKind::timeout, "the login to the target timed out");
             }
             if (library().service(context(), waiting.revents) != 0) {
                 return refuse();

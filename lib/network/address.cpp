@@ -64,7 +64,7 @@ Result<IpAddress> IpAddress::plus(unsigned n) const {
     std::uint8_t& last = result.bytes_.at(size() - 1);
     if (n > 255U - last) {
         return fail(ErrorKind::invalid_config,
-                    fmt::format("{} plus clone number {} leaves the last byte", text(), n));
+                    fmt::format("{} plus clone number {} overflows the last byte", text(), n));
     }
     last = static_cast<std::uint8_t>(last + n);
     return result;
@@ -93,7 +93,7 @@ Result<unsigned> parse_prefix_length(std::string_view text, Family family) {
         }
     }
     return fail(ErrorKind::invalid_config,
-                fmt::format("\"{}\" is no netmask of {}", printable(text),
+                fmt::format("\"{}\" is not a valid netmask for {}", printable(text),
                             family == Family::ipv4 ? "IPv4" : "IPv6"));
 }
 
@@ -109,7 +109,7 @@ Result<IpAddress> parse_ip_address(std::string_view text) {
         }
     }
     return fail(ErrorKind::invalid_config,
-                fmt::format("\"{}\" is no IPv4 or IPv6 address", printable(text)));
+                fmt::format("\"{}\" is not an IPv4 or IPv6 address", printable(text)));
 }
 
 LinkAddress::LinkAddress(std::span<const std::uint8_t> bytes)

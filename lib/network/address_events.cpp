@@ -25,7 +25,7 @@ Result<AddressEvents> AddressEvents::open() {
     groups.nl_groups = RTMGRP_IPV4_IFADDR | RTMGRP_IPV6_IFADDR;
     // NOLINTNEXTLINE(cppcoreguidelines-pro-type-reinterpret-cast): the sockets API is made so.
     if (::bind(socket.get(), reinterpret_cast<const sockaddr*>(&groups), sizeof groups) != 0) {
-        return fail(error_from_errno(errno, "the kernel's news of addresses"));
+        return fail(error_from_errno(errno, "netlink address notifications"));
     }
     return AddressEvents(std::move(socket));
 }

@@ -196,7 +196,7 @@ public:
     Result<Interface> interface_named(const std::string& name) override {
         const std::string what = fmt::format("interface {}", printable(name));
         if (name.empty() || name.size() >= alternative_name_size) {
-            return fail(ErrorKind::not_found, what + ": no such name is possible");
+            return fail(ErrorKind::not_found, what + ": invalid name");
         }
         Message message(RTM_GETLINK, 0);
         message.append(link_header());
@@ -337,7 +337,7 @@ private:
     Result<Interface> one_interface(const Message& message, const std::string& what) {
         auto found = TRY(collect(socket_, message, what, interface_from));
         if (found.empty()) {
-            return fail(ErrorKind::protocol, what + ": the kernel's answer was not understood");
+            return fail(ErrorKind::protocol, what + ": cannot parse the kernel's reply");
         }
         return std::move(found.front());
     }
@@ -366,9 +366,9 @@ std::string link_fault(const Interface& interface) {
     case Operation::down:
         return "is operationally down";
     case Operation::lower_layer_down:
-        return "lies on an interface that is down";
+        return "depends on an interface that is down";
     case Operation::testing:
-        return "is in a test";
+        return "is in test mode";
     case Operation::dormant:
         return "is dormant: its link is not authorized yet";
     }
@@ -396,7 +396,7 @@ Status enter_network_namespace(const std::string& name) {
     if (name.empty() || name.find('/') != std::string::npos || name == "." || name == ".." ||
         name.find('\0') != std::string::npos) {
         return fail(ErrorKind::invalid_config,
-                    fmt::format("\"{}\" is no name of a network namespace", printable(name)));
+                    fmt::format("\"{}\" is not a valid network namespace name", printable(name)));
     }
     return enter("/run/netns/" + name, O_NOFOLLOW,
                  fmt::format("network namespace {}", printable(name)));

@@ -287,7 +287,7 @@ public:
                                        std::span<const LinkAddress> own, const ProbePlan& plan,
                                        const Deadline& deadline) override {
         if (deadline.left(clock_) < plan.count * plan.interval) {
-            return fail(ErrorKind::timeout, "no time is left to ask whether the address is free");
+            return fail(ErrorKind::timeout, "no time is left for duplicate address detection");
         }
         Listeners listeners;
         for (const IpAddress& address : addresses) {

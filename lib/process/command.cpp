@@ -200,7 +200,7 @@ std::string Output::error_text() const {
 Result<std::string> CommandRunner::run_ok(const Command& command, const Deadline& deadline) {
     auto output = TRY(run(command, deadline));
     if (!output.ok()) {
-        return fail(ErrorKind::internal, fmt::format("{} failed with {}: {}", command.text(),
+        return fail(ErrorKind::internal, fmt::format("{} failed with status {}: {}", command.text(),
                                                      output.exit_code, output.error_text()));
     }
     return std::move(output.out);
@@ -217,7 +217,7 @@ Result<Output> SystemCommandRunner::run(const Command& command, const Deadline& 
 Result<Output> run_watched(const Command& command, const Deadline& deadline,
                            const std::function<bool(std::string_view)>& watch) {
     if (command.argv.empty()) {
-        return fail(ErrorKind::internal, "an empty command");
+        return fail(ErrorKind::internal, "the command is empty");
     }
     auto input = make_pipe();
     auto out = make_pipe();
@@ -252,9 +252,10 @@ Result<Output> run_watched(const Command& command, const Deadline& deadline,
         return fail(ErrorKind::protocol,
                     fmt::format("{} printed more than 16 MiB", command.text()));
     }
-    return fail(ErrorKind::timeout,
-                fmt::format("{} did not end in time{}", command.text(),
-                            gone ? "" : " and hangs in the kernel, it cannot be killed"));
+    return fail(
+        ErrorKind::timeout,
+        fmt::format("{} timed out{}", command.text(),
+                    gone ? "" : " and cannot be killed because it is blocked in the kernel"));
 }
 
 } // namespace twinsite::process

@@ -37,9 +37,9 @@ Status transfer(int descriptor, short event, std::size_t size, const Deadline& d
         if (moved > 0) {
             done += static_cast<std::size_t>(moved);
         } else if (moved == 0 || (errno != EAGAIN && errno != EINTR)) {
-            return fail(ErrorKind::unreachable, "the connection has ended");
+            return fail(ErrorKind::unreachable, "the connection was closed");
         } else if (deadline.passed(clock)) {
-            return fail(ErrorKind::timeout, "no answer in time");
+            return fail(ErrorKind::timeout, "timed out waiting for a reply");
         } else {
             pollfd wanted{.fd = descriptor, .events = event, .revents = 0};
             ::poll(&wanted, 1,
@@ -62,9 +62,9 @@ Result<std::size_t> receive_number(int descriptor, std::int64_t least, std::size
     const std::string text = TRY(receive_bytes(descriptor, digits, deadline));
     const auto number = parse_integer(text, least, static_cast<std::int64_t>(most));
     if (!number) {
-        return fail(ErrorKind::protocol,
-                    fmt::format("\"{}\" is no answer of twinsite's: does a login script print it?",
-                                printable(text)));
+        return fail(
+            ErrorKind::protocol,
+            fmt::format("unexpected reply \"{}\": does a login script print it?", printable(text)));
     }
     return static_cast<std::size_t>(*number);
 }
@@ -152,7 +152,7 @@ Result<Message> Dialogue::ask(const Message& request, const Deadline& deadline) 
 
 Result<LineStream> LineStream::open(const Command& command) {
     if (command.argv.empty()) {
-        return fail(ErrorKind::internal, "an empty command");
+        return fail(ErrorKind::internal, "the command is empty");
     }
     auto output = TRY(make_pipe());
     Spawn spawn;
@@ -202,11 +202,11 @@ Result<std::optional<std::string>> LineStream::next(Milliseconds timeout) {
         return std::optional<std::string>();
     }
     if (got <= 0) {
-        return fail(ErrorKind::not_found, "the program has ended");
+        return fail(ErrorKind::not_found, "the program has exited");
     }
     rest_.append(buffer.data(), static_cast<std::size_t>(got));
     if (rest_.size() > longest_line) {
-        return fail(ErrorKind::protocol, "a line without end");
+        return fail(ErrorKind::protocol, "the line is too long");
     }
     return take_line();
 }

@@ -16,7 +16,7 @@ Status check_writable(const Lun& lun, const Backing& backing) {
     return fail(ErrorKind::conflict,
                 fmt::format("LUN {}: {} is read-only on this node: {}", lun.number, lun.path,
                             backing.mirror ? "is its mirror promoted here?"
-                                           : "make it writable, or name it in read_only_luns"));
+                                           : "make it writable, or list it in read_only_luns"));
 }
 
 /// A file that somebody touched where a file system is to be mounted would be a disk of size 0.
@@ -43,7 +43,7 @@ Result<Backings> inspect_luns(BackingInspector& inspector, const Specification& 
         for (const auto& [number, other] : backings) {
             if (same_storage(*backing, other)) {
                 return fail(ErrorKind::conflict,
-                            fmt::format("LUN {} and {} are one and the same: {}", number,
+                            fmt::format("LUN {} and {} use the same storage: {}", number,
                                         lun.number, lun.path));
             }
         }
@@ -61,7 +61,7 @@ Status check_not_exported(BackingInspector& inspector, const Specification& want
     }
     for (const Lun& lun : wanted.luns) {
         if (same_storage(backings.at(lun.number), *other)) {
-            return fail(ErrorKind::conflict, fmt::format("LUN {}: {} is exported by {} already",
+            return fail(ErrorKind::conflict, fmt::format("LUN {}: {} is already exported by {}",
                                                          lun.number, lun.path, who));
         }
     }
@@ -69,14 +69,14 @@ Status check_not_exported(BackingInspector& inspector, const Specification& want
 }
 
 std::string same_serial(const Lun& lun, std::string_view other) {
-    return fmt::format("LUN {}: serial {} is that of {} already; initiators would take both for "
-                       "one disk",
-                       lun.number, lun.identity.serial, other);
+    return fmt::format(
+        "LUN {}: serial {} is already used by {}; initiators would treat both as one disk",
+        lun.number, lun.identity.serial, other);
 }
 
 std::string held_by(BackingInspector& inspector, const std::string& path) {
     const auto holders = inspector.holders(path);
-    return holders.empty() ? " (somebody else has it open)"
+    return holders.empty() ? " (it is held open by another user)"
                            : fmt::format(" ({})", join(holders, ", "));
 }
 

@@ -45,7 +45,7 @@ void compare_lun(Sentences& sentences, const Specification& wanted, const Lun& l
     }
     sentences.compare(name, found.path, lun.path);
     if (!found.same_device) {
-        sentences.add("{}: {} has vanished or is another device now", name, lun.path);
+        sentences.add("{}: {} has vanished or is now a different device", name, lun.path);
     }
     if (found.refuses_writes && !lun.read_only) {
         sentences.add("{}: {} has become read-only on this node: every write fails", name,
@@ -133,15 +133,15 @@ void compare_access(Sentences& sentences, const Specification& wanted, const Exp
     const bool open = wanted.initiators.empty();
     const bool with_password = wanted.passwords_known && found.passwords_visible;
     if (found.open_to_all != open) {
-        sentences.add("{}", open ? "not every initiator may log in"
-                                 : "every initiator may log in, not only those allowed");
+        sentences.add("{}", open ? "login is restricted, but should be open to all initiators"
+                                 : "login is open to all initiators, but should be restricted");
     }
     for (const Initiator& initiator : wanted.initiators) {
         const auto there = std::find_if(
             found.initiators.begin(), found.initiators.end(),
             [&](const ExportedInitiator& other) { return other.name == initiator.name; });
         if (there == found.initiators.end()) {
-            sentences.add("initiator {} may not log in", initiator.name);
+            sentences.add("initiator {} is missing from the ACL", initiator.name);
         } else {
             compare_initiator(sentences, wanted, initiator, *there, with_password);
         }
@@ -150,7 +150,7 @@ void compare_access(Sentences& sentences, const Specification& wanted, const Exp
         if (std::none_of(
                 wanted.initiators.begin(), wanted.initiators.end(),
                 [&](const Initiator& initiator) { return initiator.name == extra.name; })) {
-            sentences.add("initiator {} may log in and should not", printable(extra.name));
+            sentences.add("initiator {} is in the ACL and should not be", printable(extra.name));
         }
     }
     if (open && (!same(wanted.incoming, found.incoming, with_password) ||
@@ -182,7 +182,7 @@ std::vector<std::string> differences(const Specification& wanted, const Exported
     }
     compare_portals(sentences, wanted, found);
     if (wanted.iser && !found.iser) {
-        sentences.add("a portal does not speak iSER");
+        sentences.add("iSER is disabled on a portal");
     }
     if (found.authenticated != wants_authentication(wanted).value_or(found.authenticated)) {
         sentences.add("CHAP is {}", found.authenticated ? "required" : "not required");

@@ -40,7 +40,7 @@ Result<std::optional<Session>> session_of(const LoginRequest& request, Clock& cl
             return std::nullopt;
         }
     }
-    return fail(ErrorKind::unreachable, fmt::format("no login at {} as {}: {}", request.portal,
+    return fail(ErrorKind::unreachable, fmt::format("cannot log in to {} as {}: {}", request.portal,
                                                     request.initiator, session.error().message));
 }
 

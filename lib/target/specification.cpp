@@ -54,11 +54,10 @@ Result<std::string> check_reachable(std::string address) {
     const bool many =
         ipv6 ? begins("ff")
              : parse_integer(address.substr(0, address.find('.')), 224, 255).has_value();
-    const char* fault = link_local
-                            ? "is a link-local address, and a portal cannot say on which link"
+    const char* fault = link_local ? "is a link-local address, which a portal cannot use"
                         : ipv6 && address.find('.') != std::string::npos
-                            ? "is an IPv4 address in IPv6's form: give it in its own"
-                        : many ? "is an address of many stations"
+                            ? "is an IPv4-mapped IPv6 address: use IPv4 notation"
+                        : many ? "is a multicast or broadcast address"
                                : nullptr;
     if (fault != nullptr) {
         return fail(bad(fmt::format("portal {} {}", address, fault)));
@@ -159,7 +158,7 @@ Status check_unique(const Specification& specification) {
         if (!fresh) {
             return fail(ErrorKind::invalid_config,
                         fmt::format("LUN {} and {} would have the same identity {}: initiators "
-                                    "would take them for two paths to one disk",
+                                    "would treat them as two paths to one disk",
                                     other->second, lun.number, other->first));
         }
     }
@@ -193,12 +192,13 @@ Status check_name(std::string_view name, bool (*allowed)(char), std::string_view
 } // namespace
 
 Status check_iscsi_name(std::string_view name) {
-    return check_name(name, name_character, "a target's name has only letters, digits and - . : _");
+    return check_name(name, name_character,
+                      "a target name may contain only letters, digits and - . : _");
 }
 
 Status check_initiator_name(std::string_view name) {
     return check_name(name, initiator_character,
-                      "an initiator's name has only printable ASCII without / and ,");
+                      "an initiator name may contain only printable ASCII except / and ,");
 }
 
 Result<std::vector<Lun>> parse_luns(std::string_view text) {
@@ -266,7 +266,7 @@ Result<Switches> parse_switches(std::string_view text, const std::vector<std::st
         }
         std::string value = word.substr(equals + 1);
         if (!printable_only(value) || value.size() > 64) {
-            return fail(bad(fmt::format("the value of {} is not usable", name)));
+            return fail(bad(fmt::format("the value of {} is invalid", name)));
         }
         switches[name] = std::move(value);
     }
@@ -285,13 +285,13 @@ Status parse_initiator_credentials(std::string_view text, std::vector<Initiator>
             return fail(bad(fmt::format("line {}: {}", number, why)));
         };
         if (words.size() != 3 && words.size() != 5) {
-            return fail_here("not INITIATOR USER PASSWORD [USER PASSWORD]");
+            return fail_here("expected INITIATOR USER PASSWORD [USER PASSWORD]");
         }
         const auto initiator =
             std::find_if(initiators.begin(), initiators.end(),
                          [&](const Initiator& one) { return one.name == words[0]; });
         if (initiator == initiators.end()) {
-            return fail_here("the initiator is not among allowed_initiators");
+            return fail_here("the initiator is not listed in allowed_initiators");
         }
         initiator->incoming = {words[1], words[2]};
         if (words.size() == 5) {
@@ -318,7 +318,8 @@ bool unsets_credentials(std::string_view text) {
 Status check_user(std::string_view user) {
     if (user.empty() || user.size() > longest_secret || !printable_only(user) ||
         unsets_credentials(user)) {
-        return fail(bad("the CHAP user name is empty, too long, has blanks or begins with NULL"));
+        return fail(
+            bad("the CHAP user name is empty, is too long, contains spaces or begins with NULL"));
     }
     return {};
 }
@@ -327,8 +328,8 @@ Status check_credentials(const Credentials& credentials) {
     TRY(check_user(credentials.user));
     if (credentials.password.empty() || credentials.password.size() > longest_secret ||
         !printable_only(credentials.password) || unsets_credentials(credentials.password)) {
-        return fail(bad("the CHAP password is empty, longer than 255 bytes, begins with NULL, or "
-                        "has blanks or characters that are not ASCII"));
+        return fail(bad("the CHAP password is empty, exceeds 255 bytes, begins with NULL, or "
+                        "contains spaces or non-ASCII characters"));
     }
     return {};
 }

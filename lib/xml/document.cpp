@@ -42,11 +42,11 @@ Result<Document> parse_with(int options, std::string_view text, std::size_t limi
     }
     if (text.size() > std::min<std::size_t>(limit, INT_MAX) ||
         text.find('\0') != std::string_view::npos) {
-        return fail(ErrorKind::invalid_config, "this is no XML: too large, or binary");
+        return fail(ErrorKind::invalid_config, "the input is not XML: it is binary or too large");
     }
     const ParserContext parser(xmlNewParserCtxt());
     if (!parser) {
-        return fail(ErrorKind::internal, "libxml2 gives no parser");
+        return fail(ErrorKind::internal, "cannot create a libxml2 parser");
     }
     bool document_type = false;
     parser->_private = &document_type;

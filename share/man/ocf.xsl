@@ -23,14 +23,14 @@
     </xsl:call-template>
     <xsl:text>.SH PARAMETERS&#10;</xsl:text>
     <xsl:if test="parameters/parameter[@reloadable = 1]">
-      <xsl:text>Where \(lqreload\(rq stands, a change does not restart the resource.&#10;</xsl:text>
+      <xsl:text>Parameters marked \(lqreload\(rq can be changed without restarting the resource.&#10;</xsl:text>
     </xsl:if>
     <xsl:apply-templates select="parameters/parameter"/>
     <xsl:text>.SH OPERATIONS
-Timeouts and intervals that suit most clusters, as pcs takes them.
+Recommended timeouts and intervals, in pcs syntax.
 </xsl:text>
     <xsl:if test="actions/action[@depth &gt; 0]">
-      <xsl:text>crm wants the word op_params in front of OCF_CHECK_LEVEL.&#10;</xsl:text>
+      <xsl:text>With crm, put op_params before OCF_CHECK_LEVEL.&#10;</xsl:text>
     </xsl:if>
     <xsl:text>Pacemaker itself does not read these values: an operation without a timeout gets 20 s.
 .PP

@@ -64,7 +64,7 @@ Result<T> bounded(const Clock& clock, const Deadline& deadline, const std::strin
                   std::function<Result<T>()> function) {
     auto result = BackgroundCall<T>(std::move(function)).wait(clock, deadline);
     if (!result) {
-        return fail(ErrorKind::timeout, what + " did not answer in time");
+        return fail(ErrorKind::timeout, what + " did not respond in time");
     }
     return std::move(*result);
 }

@@ -41,10 +41,10 @@ public:
             return odd("its score is a node attribute");
         }
         if (!order_ && !score_of(score())) {
-            return odd("its score is no number");
+            return odd("its score is not a number");
         }
         if (constraint_.child("lifetime") != nullptr) {
-            return odd("it holds for a time only");
+            return odd("it applies only for a limited time");
         }
         std::vector<Set> sets = read_sets();
         if (!broken_) {
@@ -54,7 +54,7 @@ public:
             return;
         }
         if (pairs(sets) > most_pairs) {
-            return odd("it binds more resources than can be taken apart");
+            return odd("it refers to too many resources to analyze");
         }
         const std::size_t before = work_.bonds.size();
         for (std::size_t i = 0; i < sets.size(); ++i) {
@@ -64,7 +64,7 @@ public:
             }
         }
         if (work_.bonds.size() == before && !broken_) {
-            work_.not_placed(id_, "it binds nothing", "Remove it.");
+            work_.not_placed(id_, "it does not link any resources", "Remove it.");
         }
     }
 
@@ -84,12 +84,12 @@ private:
     void check_words(const std::vector<Set>& sets) {
         for (const Set& set : sets) {
             if (is_unpromoted_role(set.role)) {
-                return odd("it is about copies that are not promoted, and VMs use the one that is");
+                return odd("it applies to unpromoted instances, but VMs use the promoted one");
             }
             const bool is_last = &set == &sets.back(); // nobody waits for it
             if (order_ && !set.all && set.resources.size() > 1 && !is_last) {
-                return odd("any of several is enough for it (require-all=false), and a topology's "
-                           "VM needs each of its LUNs");
+                return odd("it requires only one of several resources (require-all=false), but a "
+                           "VM in a topology needs all its LUNs");
             }
         }
     }

@@ -11,9 +11,8 @@
 namespace twinsite::site::importing {
 
 inline constexpr std::string_view cannot_say =
-    "Put it into words of the topology (docs/admin/topology.md), or keep it: apply leaves other "
-    "people's "
-    "constraints alone, and check --live says whether it defeats affinity.";
+    "Express it in the topology (docs/admin/topology.md), or keep it: apply preserves constraints "
+    "that it did not create, and check --live reports whether they conflict with site affinity.";
 
 /// Adds CONSTRAINT, a rsc_colocation or rsc_order, to the bonds.
 void read_bond(Working& work, const Xml& constraint);

@@ -22,7 +22,7 @@ struct Subject {
 };
 
 constexpr std::string_view not_promoted =
-    "it is about copies that are not promoted, and a topology says where one is";
+    "it applies to unpromoted instances, but a topology places only the promoted one";
 
 class Reader {
 public:
@@ -32,19 +32,18 @@ public:
     void read(const Xml& constraint) {
         const std::string id(constraint.get("id"));
         if (is_mirror_ban(id)) {
-            work_.not_placed(
-                id, "it keeps a copy that is not up to date from being promoted",
-                "Leave it: DRBD's handler lifts it after the resync. Change nothing else "
-                "before.");
+            work_.not_placed(id, "it prevents an outdated replica from being promoted",
+                             "Keep it: DRBD's handler removes it after the resync. Make no other "
+                             "changes until then.");
         } else if (is_leftover_move(id)) {
             work_.not_placed(id, "it was left behind by a move or ban command",
-                             "Remove it with \"pcs resource clear\" once nothing needs it.");
+                             "Remove it with \"pcs resource clear\" when it is no longer needed.");
         } else if (constraint.name == "rsc_location") {
             location(constraint, id);
         } else if (constraint.name == "rsc_colocation" || constraint.name == "rsc_order") {
             read_bond(work_, constraint);
         } else {
-            odd(id, fmt::format("a topology has no {}", printable(constraint.name)));
+            odd(id, fmt::format("a topology does not support {}", printable(constraint.name)));
         }
     }
 
@@ -72,10 +71,11 @@ private:
             const std::string_view pattern = constraint.get("rsc-pattern");
             const auto matching = resources_matching(pattern, work_.inventory.top_level());
             if (!matching) {
-                work_.not_placed(id,
-                                 fmt::format("its pattern \"{}\" is no plain text with .* in it",
-                                             printable(pattern)),
-                                 "Name the resources one by one and import again.");
+                work_.not_placed(
+                    id,
+                    fmt::format("its pattern \"{}\" is not supported; only literal text and .* are",
+                                printable(pattern)),
+                    "List the resources individually and import again.");
                 return subjects;
             }
             for (const std::string& resource : *matching) {
@@ -95,7 +95,7 @@ private:
 
     void location(const Xml& constraint, const std::string& id) {
         if (constraint.child("lifetime") != nullptr) {
-            return odd(id, "it holds for a time only");
+            return odd(id, "it applies only for a limited time");
         }
         for (const Subject& subject : subjects(constraint, id)) {
             Preference base;
@@ -128,7 +128,7 @@ private:
         }
         if (work_.topology.node(preference.node) == nullptr) {
             return odd(preference.constraint,
-                       fmt::format("it names the node \"{}\", which is no member of the cluster",
+                       fmt::format("it refers to the node \"{}\", which is not a cluster member",
                                    printable(preference.node)));
         }
         add(preference, score);
@@ -138,7 +138,7 @@ private:
         const auto number = score_of(score);
         if (!number) {
             return odd(preference.constraint,
-                       fmt::format("its score \"{}\" is no number", printable(score)));
+                       fmt::format("its score \"{}\" is not a number", printable(score)));
         }
         preference.score = *number;
         work_.preferences_of[preference.resource].push_back(work_.preferences.size());
@@ -155,7 +155,7 @@ private:
             return odd(preference.constraint, std::move(verdict.why_not));
         }
         if (verdict.nodes.empty() && !verdict.excludes) {
-            return odd(preference.constraint, "its rule fits no node of the cluster");
+            return odd(preference.constraint, "its rule matches no cluster node");
         }
         preference.times = std::move(verdict.times);
         const std::string_view score = rule.has("score") ? rule.get("score") : "0";
@@ -202,8 +202,8 @@ private:
 void report_dangling(Working& work, const std::string& constraint, std::string_view reference) {
     work.not_placed(
         constraint,
-        fmt::format("it refers to \"{}\", which the CIB does not have", printable(reference)),
-        "Remove the constraint, it has no effect.");
+        fmt::format("it refers to \"{}\", which is not in the CIB", printable(reference)),
+        "Remove the constraint; it has no effect.");
 }
 
 void read_constraints(Working& work) {

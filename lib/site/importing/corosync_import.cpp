@@ -140,8 +140,8 @@ void take_unnamed(Working& work, const UnnamedMembers& unnamed) {
     }
     if (any) {
         work.means_less("corosync.conf",
-                        "it does not say whose its addresses are; they follow from the nodes' "
-                        "numbers in the cluster, on further networks from their order",
+                        "it does not map addresses to node names; they were matched by node ID, "
+                        "and by order on additional networks",
                         "Compare with \"corosync-cfgtool -s\" on each node.");
     }
 }
@@ -243,9 +243,10 @@ std::string without_address(const CorosyncFile& file) {
     for (const auto& [ring, members] : file.unnamed.members()) {
         all.insert(all.end(), members.begin(), members.end());
     }
-    return all.empty() ? "corosync.conf has no addresses for it"
-                       : fmt::format("corosync.conf does not say which of {} it has",
-                                     printable(join(all, ", "), 200));
+    return all.empty()
+               ? "corosync.conf has no addresses for it"
+               : fmt::format("corosync.conf does not specify which of {} belongs to this node",
+                             printable(join(all, ", "), 200));
 }
 
 /// Corosync gives more than two nodes more time; twinsite's file has the whole time as the token.
@@ -258,8 +259,8 @@ std::int64_t added_for_nodes(Working& work, const CorosyncFile& file) {
     }
     work.means_less(
         "corosync.conf",
-        fmt::format("Corosync adds {} ms to its token for {} nodes; the sum was written", added,
-                    file.members.size()),
+        fmt::format("Corosync adds {} ms to the token timeout for {} nodes; the total was imported",
+                    added, file.members.size()),
         "Nothing to do.");
     return added;
 }
@@ -271,8 +272,8 @@ void take_wire(Working& work, const CorosyncFile& file) {
         if (const auto ms = parse_integer(token, 500, 600000)) {
             wire.token_ms = *ms;
         } else {
-            work.means_less("corosync.conf", "its token is none that a topology can say",
-                            "Write \"corosync\": {\"token_ms\"} as you want it.");
+            work.means_less("corosync.conf", "its token timeout is not valid in a topology",
+                            "Set \"corosync\": {\"token_ms\"} to the value you want.");
         }
     }
     wire.token_ms += added_for_nodes(work, file);
@@ -313,7 +314,7 @@ void compare(Working& work, const CorosyncFile& file) {
     if (!other.empty()) {
         work.means_less(
             "corosync.conf",
-            fmt::format("twinsite's file says otherwise, or nothing, of {}",
+            fmt::format("the generated file changes or omits {}",
                         printable(join(other, ", "), 400)),
             "Compare with \"twinsite render --format corosync\" before you replace the file.");
     }
@@ -338,23 +339,22 @@ Status read_corosync_file(Working& work) {
     }
     if (work.topology.cluster.empty()) {
         work.topology.cluster = "cluster";
-        work.not_known("/cluster", "nothing names the cluster; \"cluster\" was written",
-                       given ? "Name it as the other clusters' tools shall know it."
-                             : "Name it as corosync.conf does, or give --corosync FILE.");
+        work.not_known("/cluster", "no cluster name was found; using \"cluster\"",
+                       given ? "Set the name that cluster tools should use."
+                             : "Use the name from corosync.conf, or pass --corosync FILE.");
     }
     for (const Node& node : work.topology.nodes) {
         if (node.id == 0 && !node.remote) {
-            work.means_less(
-                node.name,
-                "its number in the cluster is none that a topology can say, and it gets "
-                "another one",
-                "Replace corosync.conf only while the whole cluster is stopped.");
+            work.means_less(node.name,
+                            "its node ID is not valid in a topology, so it gets a new one",
+                            "Replace corosync.conf only while the whole cluster is stopped.");
         }
         if (node.cluster_addresses.empty()) {
             work.not_known(fmt::format("/nodes/{}/addresses/cluster", node.name),
-                           given ? without_address(file) : "a CIB knows no addresses of nodes",
-                           given ? "Write one for each network."
-                                 : "Write one for each network, or give --corosync FILE.");
+                           given ? without_address(file)
+                                 : "the CIB does not contain node addresses",
+                           given ? "Add one address per network."
+                                 : "Add one address per network, or pass --corosync FILE.");
         }
     }
     return {};

@@ -265,7 +265,7 @@ private:
                 resource_.fault = "one of its volumes has no number";
             } else if (!alike) {
                 resource_.fault =
-                    "its hosts have different volumes, and a LUN has the same on both";
+                    "its hosts have different volumes, but a LUN needs the same volumes on both";
             }
             for (const auto& [number, volume] : host.volumes) {
                 judge(volume, alike ? first.at(number) : volume);
@@ -275,14 +275,14 @@ private:
 
     void judge(const DrbdVolume& volume, const DrbdVolume& on_first_host) {
         if (volume.device != on_first_host.device) {
-            resource_.fault = "its device has another name on each host, and a LUN has one";
+            resource_.fault =
+                "its device name differs between hosts, but a LUN needs the same name on both";
         } else if (volume.disk != "none" && !volume.metadata.empty() &&
                    volume.metadata != "internal") {
-            resource_.fault =
-                fmt::format("it keeps its metadata on {}, and twinsite's file says internal: "
-                            "\"drbdadm adjust\" would detach the disk, and \"create-md\" "
-                            "overwrite its end",
-                            printable(volume.metadata));
+            resource_.fault = fmt::format(
+                "it keeps its metadata on {}, but twinsite uses internal metadata: \"drbdadm "
+                "adjust\" would detach the disk, and \"create-md\" would overwrite the end of it",
+                printable(volume.metadata));
         }
     }
 };
@@ -296,10 +296,9 @@ void add(Working& work, DrbdResource resource) {
         work.drbd.push_back(std::move(resource));
     } else if (known->hosts != resource.hosts || known->options != resource.options) {
         work.not_known("--drbd",
-                       fmt::format("it describes the resource {} twice, and not alike; the first "
-                                   "was read",
+                       fmt::format("the resource {} has two different definitions; using the first",
                                    printable(resource.name)),
-                       "Remove what is old, and import again.");
+                       "Remove the obsolete definition and import again.");
     }
 }
 
@@ -352,10 +351,10 @@ Status read_drbd_files(Working& work) {
     }
     sort_sites(work);
     for (const std::string& pattern : work.sources.missing_includes) {
-        work.not_known(
-            "--drbd",
-            fmt::format("it includes {}, which fits no file here", printable(pattern, 200)),
-            "Give that file with --drbd, too.");
+        work.not_known("--drbd",
+                       fmt::format("it includes {}, which matches no file on this host",
+                                   printable(pattern, 200)),
+                       "Pass that file with --drbd as well.");
     }
     return {};
 }

@@ -42,10 +42,11 @@ private:
     static bool is_skip(const DrbdStatement& statement) { return statement.word(0) == "skip"; }
 
     [[nodiscard]] Status wrong(std::size_t line, std::string_view what) const {
-        return fail(ErrorKind::invalid_config,
-                    fmt::format("{}:{}: {}; correct the file (\"drbdadm dump\" reads it then) and "
-                                "import again",
-                                printable(file_.name, 200), line, what));
+        return fail(
+            ErrorKind::invalid_config,
+            fmt::format(
+                "{}:{}: {}; correct the file (check it with \"drbdadm dump\") and import again",
+                printable(file_.name, 200), line, what));
     }
 
     /// From the quote at AT behind the one that closes it; a backslash keeps the next character.
@@ -81,7 +82,7 @@ private:
             } else if (c == '"') {
                 Token quoted{{}, line};
                 if (!read_quoted(text, at, quoted.text)) {
-                    return wrong(line, "a quote is not closed in its line");
+                    return wrong(line, "unterminated quoted string");
                 }
                 tokens_.push_back(std::move(quoted));
             } else {
@@ -107,11 +108,11 @@ private:
                 if (!statement.words.empty()) {
                     return wrong(token.line, "a semicolon is missing before \"}\"");
                 }
-                return depth == 0 ? wrong(token.line, "this \"}\" closes nothing") : Status{};
+                return depth == 0 ? wrong(token.line, "unmatched \"}\"") : Status{};
             }
             if (token.text == "{") {
                 if (depth == deepest) {
-                    return wrong(token.line, "sections are nested too deep");
+                    return wrong(token.line, "sections are nested too deeply");
                 }
                 statement.is_section = true;
                 const bool skipped = std::exchange(skipping_, skipping_ || is_skip(statement));

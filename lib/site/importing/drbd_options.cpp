@@ -141,12 +141,11 @@ void compare_options(Working& work) {
         }
         const auto other = said_otherwise(*drbd, rendered);
         if (!other.empty()) {
-            work.means_less(
-                fmt::format("DRBD resource {}", printable(lun.name)),
-                fmt::format("twinsite's file says otherwise, or nothing, of {}",
-                            printable(join(other, ", "), 400)),
-                "Compare with \"twinsite render --format drbd\". What must stay can stand in the "
-                "section common of global_common.conf.");
+            work.means_less(fmt::format("DRBD resource {}", printable(lun.name)),
+                            fmt::format("the generated file changes or omits {}",
+                                        printable(join(other, ", "), 400)),
+                            "Compare with \"twinsite render --format drbd\". Move any options you "
+                            "need to the common section of global_common.conf.");
         }
     }
 }

@@ -152,13 +152,13 @@ public:
         Bmc bmc;
         bmc.address = address();
         if (node == nullptr || bmc.address.empty()) {
-            return leave("it does not say at which address the BMC of which node of this cluster "
-                         "is",
-                         "Write the BMC into the node's \"power\" by hand.");
+            return leave("it does not map a cluster node to a BMC address",
+                         "Add the BMC to the node's \"power\" manually.");
         }
         if (node->bmc && node->bmc->address != bmc.address) {
-            return leave(fmt::format("{} has a BMC already, and a topology names one", node->name),
-                         "It stays in the cluster as it is: apply leaves it alone.");
+            return leave(fmt::format("{} already has a BMC, and a topology supports one per node",
+                                     node->name),
+                         "It remains in the cluster; apply does not change it.");
         }
         bmc.type = agent_.speaks == "redfish" ? "redfish" : "ipmi";
         const std::string port = item_.take("ipport");
@@ -208,12 +208,13 @@ private:
         bmc.secret_file = file_in_password_script(script);
         if (bmc.secret_file.empty()) {
             bmc.secret_file = fmt::format("/etc/twinsite/bmc-{}.secret", node.name);
-            work_.means_less(item_.id,
-                             script.empty()
-                                 ? "its password was not copied from the CIB"
-                                 : "its password_script is no file, and a topology names files",
-                             "Write the password into the BMC's \"secret_file\" on every node, "
-                             "readable by root only.");
+            work_.means_less(
+                item_.id,
+                script.empty()
+                    ? "its password was not copied from the CIB"
+                    : "it uses password_script, but a topology supports only password files",
+                "Write the password into the BMC's \"secret_file\" on every node, "
+                "readable by root only.");
         }
     }
 
@@ -222,23 +223,21 @@ private:
             static_cast<void>(item_.take(implied));
         }
         if (to_lower(item_.take("method")) == "cycle") {
-            work_.means_less(item_.id,
-                             "it cycled the power without a look whether the node was off",
-                             "Nothing to do: twinsite's device switches off, looks, and switches "
-                             "on.");
+            work_.means_less(item_.id, "it power-cycled the node without verifying that it was off",
+                             "Nothing to do: twinsite's device powers the node off, verifies this, "
+                             "and powers it on.");
         }
         const std::string lanplus = item_.take("lanplus");
         if (agent_.speaks == "redfish") {
             bmc.system = take_first(item_, {"systems_uri", "systems-uri"});
             bmc.self_signed = parse_boolean(item_.take("ssl_insecure")).value_or(false);
         } else if (agent_.speaks.empty()) {
-            work_.means_less(item_.id, fmt::format("{} becomes fence_ipmilan", agent_.type),
-                             "Switch IPMI over LAN on in the BMC, and test it: fence_ipmilan "
-                             "--lanplus -o status.");
+            work_.means_less(
+                item_.id, fmt::format("{} becomes fence_ipmilan", agent_.type),
+                "Enable IPMI over LAN on the BMC, and test it: fence_ipmilan --lanplus -o status.");
         } else if (!parse_boolean(lanplus).value_or(agent_.lanplus)) {
             work_.means_less(item_.id,
-                             "it logged in by IPMI 1.5, and twinsite's device does by IPMI 2.0 "
-                             "(lanplus)",
+                             "it used IPMI 1.5, but twinsite's device uses IPMI 2.0 (lanplus)",
                              "Test it: fence_ipmilan --lanplus -o status.");
         }
     }

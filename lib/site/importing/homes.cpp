@@ -17,7 +17,7 @@ namespace twinsite::site::importing {
 
 namespace {
 
-constexpr std::string_view write_home = "Write the site it belongs to.";
+constexpr std::string_view write_home = "Specify its home site.";
 
 class HomeImport {
 public:
@@ -197,16 +197,18 @@ private:
         }
         if (home.empty()) {
             work_.means_less(each.constraint,
-                             "it draws to both sites alike, and a home is one site",
-                             "Write \"home\".");
+                             "it prefers both sites equally, but only one can be the home site",
+                             "Set \"home\".");
         } else if (site_of(each) != home) {
-            work_.means_less(each.constraint,
-                             "it draws to the site that is the second choice; a topology names the "
-                             "first only",
-                             "Nothing to do: the other site is where things go when home fails.");
+            work_.means_less(
+                each.constraint,
+                "it gives a score to the second-choice site; a topology specifies only the home "
+                "site",
+                "Nothing to do: resources fail over to the other site when the home site fails.");
         } else if (each.score >= infinity) {
             work_.means_less(each.constraint,
-                             "its INFINITY becomes a soft preference: availability beats affinity",
+                             "its INFINITY score becomes a soft preference: availability takes "
+                             "precedence over affinity",
                              "Nothing to do; \"overflow\": false keeps VMs with their LUNs.");
         }
     }
@@ -218,10 +220,10 @@ private:
         }
         each.placed = true;
         work_.means_less(each.constraint,
-                         "it keeps its resource out of one site altogether; a topology lets it go "
-                         "there when the other, its home, fails",
-                         "Nothing to do, unless it must never run there: then write it again for "
-                         "twinsite's resource after apply.");
+                         "it bans its resource from one site; a topology allows failover to that "
+                         "site when the home site fails",
+                         "Nothing to do, unless it must never run there: in that case, recreate "
+                         "the constraint for twinsite's resource after apply.");
     }
 
     [[nodiscard]] std::string host(const std::vector<std::size_t>& mine,
@@ -252,7 +254,7 @@ private:
             const auto found = homes.find(lun.name);
             if (lun.home.empty() && found != homes.end() && found->second.size() == 1) {
                 lun.home = *found->second.begin();
-                derived(fmt::format("/luns/{}/home", lun.name), "its VMs' home was taken");
+                derived(fmt::format("/luns/{}/home", lun.name), "using the home site of its VMs");
             }
         }
     }
@@ -267,7 +269,7 @@ private:
             if (is_meant(i) && vm.home.empty() && !vm.luns.empty() &&
                 !homes[vm.luns.front()].empty()) {
                 vm.home = homes[vm.luns.front()];
-                derived(fmt::format("/vms/{}/home", vm.name), "its LUN's home was taken");
+                derived(fmt::format("/vms/{}/home", vm.name), "using the home site of its LUN");
             }
         }
     }
@@ -286,12 +288,12 @@ private:
             for (const std::size_t lun : sets.of_vm(i).luns) {
                 if (vm.home.empty() && !vm.luns.empty() && !work_.topology.luns[lun].home.empty()) {
                     vm.home = work_.topology.luns[lun].home;
-                    derived(fmt::format("/vms/{}/home", vm.name), "its LUN's home was taken");
+                    derived(fmt::format("/vms/{}/home", vm.name), "using the home site of its LUN");
                 }
             }
             if (vm.home.empty() && others != homes.end()) {
                 vm.home = others->second;
-                derived(fmt::format("/vms/{}/home", vm.name), "its group's home was taken");
+                derived(fmt::format("/vms/{}/home", vm.name), "using the home site of its group");
             }
         }
     }
@@ -306,7 +308,7 @@ private:
         for (Vm& vm : work_.topology.vms) {
             if (vm.home.empty() && !vm.group.empty() && homes[vm.group].size() == 1) {
                 vm.home = *homes[vm.group].begin();
-                derived(fmt::format("/vms/{}/home", vm.name), "its group's home was taken");
+                derived(fmt::format("/vms/{}/home", vm.name), "using the home site of its group");
             }
         }
     }
@@ -318,33 +320,34 @@ private:
                 lun != work_.lun_of.end() && work_.topology.luns[lun->second].home.empty()) {
                 work_.topology.luns[lun->second].home = site;
                 derived(fmt::format("/luns/{}/home", work_.topology.luns[lun->second].name),
-                        "the site where it ran was taken");
+                        "using the site where it last ran");
             }
             if (const auto vm = work_.vm_of.find(resource);
                 vm != work_.vm_of.end() && work_.topology.vms[vm->second].home.empty()) {
                 work_.topology.vms[vm->second].home = site;
                 derived(fmt::format("/vms/{}/home", work_.topology.vms[vm->second].name),
-                        "the site where it ran was taken");
+                        "using the site where it last ran");
             }
         }
     }
 
     void derived(std::string path, std::string_view how) {
-        work_.not_known(std::move(path), fmt::format("no constraint says it; {}", how),
+        work_.not_known(std::move(path), fmt::format("no constraint specifies it; {}", how),
                         "Correct it if it belongs to the other site.");
     }
 
     void report_unknown() {
         for (const Lun& lun : work_.topology.luns) {
             if (lun.home.empty()) {
-                work_.not_known(fmt::format("/luns/{}/home", lun.name),
-                                "nothing says it, neither a constraint nor the homes of its VMs",
-                                std::string(write_home));
+                work_.not_known(
+                    fmt::format("/luns/{}/home", lun.name),
+                    "it cannot be derived from constraints or from the home sites of its VMs",
+                    std::string(write_home));
             }
         }
         for (const Vm& vm : work_.topology.vms) {
             if (vm.home.empty()) {
-                work_.not_known(fmt::format("/vms/{}/home", vm.name), "no constraint says it",
+                work_.not_known(fmt::format("/vms/{}/home", vm.name), "no constraint specifies it",
                                 std::string(write_home));
             }
         }

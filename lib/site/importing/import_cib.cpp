@@ -122,12 +122,14 @@ Status check_ids(const Xml& element, std::unordered_set<std::string_view>& seen)
         if (element.get("id").empty()) {
             return fail(
                 ErrorKind::invalid_config,
-                fmt::format("the CIB has a <{}> without an id; no cluster takes it", element.name));
+                fmt::format("the CIB has a <{}> without an id, which Pacemaker does not accept",
+                            element.name));
         }
         if (!seen.insert(element.get("id")).second) {
-            return fail(ErrorKind::invalid_config,
-                        fmt::format("the CIB has the id \"{}\" twice; no cluster takes it",
-                                    printable(element.get("id"))));
+            return fail(
+                ErrorKind::invalid_config,
+                fmt::format("the CIB has the id \"{}\" twice, which Pacemaker does not accept",
+                            printable(element.get("id"))));
         }
     }
     for (const Xml& child : element.children) {
@@ -140,13 +142,14 @@ Status check_form(const Xml& cib, const Xml* configuration) {
     if (configuration == nullptr || configuration->child("resources") == nullptr ||
         configuration->child("nodes") == nullptr) {
         return fail(ErrorKind::invalid_config,
-                    "this CIB has no configuration with nodes and resources; take it with "
+                    "this CIB has no configuration with nodes and resources; export it with "
                     "\"cibadmin --query\" or \"pcs cluster cib FILE\"");
     }
     constexpr std::size_t most_nodes = 1024; // far more than corosync can carry
     if (configuration->child("nodes")->children.size() > most_nodes) {
-        return fail(ErrorKind::invalid_config,
-                    fmt::format("the CIB has more than {} nodes; no cluster has", most_nodes));
+        return fail(
+            ErrorKind::invalid_config,
+            fmt::format("the CIB has more than {} nodes, which is not supported", most_nodes));
     }
     // crmsh saves a CIB without its schema.
     if (cib.has("validate-with")) {

@@ -125,7 +125,7 @@ LeftParameters left_parameters(const Item& item) {
     return left;
 }
 
-constexpr std::string_view stays = "It stays in the cluster as it is: apply leaves it alone.";
+constexpr std::string_view stays = "It remains in the cluster; apply does not change it.";
 
 /// Of a portblock.
 bool is_for_a_lun(const Working& work, const Item& item) {
@@ -156,46 +156,45 @@ std::string unmanaged_mirror(const Working& work, const Item& item) {
 
 std::string reason_for(const Working& work, const Item& item) {
     if (const std::string mirror = unmanaged_mirror(work, item); !mirror.empty()) {
-        return fmt::format("it exports the DRBD resource {}, which no resource of the cluster "
-                           "promotes",
+        return fmt::format("it exports the DRBD resource {}, which no cluster resource promotes",
                            printable(mirror));
     }
     if (item.is_target() || item.is_logical_unit()) {
-        return "no mirror is bound to it, and a LUN is a mirror with a target";
+        return "it is not associated with a mirror, which every LUN requires";
     }
     if (item.is_address()) {
-        return "it belongs to no LUN";
+        return "it does not belong to a LUN";
     }
     if (item.is_file_system() || item.is_volume_group()) {
-        return fmt::format("a topology has no {}: VMs use a LUN by iSCSI or DRBD's device",
-                           item.kind.substr(item.kind.rfind(':') + 1));
+        return fmt::format(
+            "a topology does not support {}: VMs access a LUN through iSCSI or the DRBD device",
+            item.kind.substr(item.kind.rfind(':') + 1));
     }
     if (item.kind.ends_with(":portblock") && is_for_a_lun(work, item)) {
-        return "twinsite's target opens its portal when all is ready, and closes it first";
+        return "it is not needed: twinsite's target opens its portal last and closes it first";
     }
     if (item.kind == "bundle") {
-        return "it is a bundle of containers, and a topology has VMs only";
+        return "it is a container bundle, but a topology supports only VMs";
     }
     if (item.is_connection()) {
-        return "it is the connection to a remote node that is no host of the topology";
+        return "it connects to a remote node that is not a host in the topology";
     }
-    return "a topology has nothing of its kind, only libvirt's VMs, mirrors, targets, addresses "
-           "and "
-           "outlets";
+    return "this resource type is not supported; a topology covers libvirt VMs, mirrors, targets, "
+           "addresses and outlets";
 }
 
 std::string remedy_for(const Working& work, const Item& item) {
     if (!unmanaged_mirror(work, item).empty()) {
-        return "Make a promotable clone of ocf:linbit:drbd for it and import again, or leave it: "
-               "apply does.";
+        return "Create a promotable clone of ocf:linbit:drbd for it and import again, or keep it; "
+               "apply does not change it.";
     }
     if (item.is_target() || item.is_logical_unit()) {
-        return "Bind it by a colocation with its DRBD clone, or give --drbd with DRBD's files, and "
-               "import again; or leave it: apply does.";
+        return "Colocate it with its DRBD clone, or pass the DRBD configuration with --drbd, and "
+               "import again. You can also keep it; apply does not change it.";
     }
     if (item.kind.ends_with(":portblock") && is_for_a_lun(work, item)) {
-        return "Remove it together with the old target, if it was for that: left alone it may "
-               "block the port for good.";
+        return "If it belongs to the old target, remove both together; otherwise it may block the "
+               "port permanently.";
     }
     return std::string(stays);
 }
@@ -232,21 +231,23 @@ void report_meta(Working& work, const Item& item) {
     };
     const std::string role = to_lower(value("target-role"));
     if (!role.empty() && role != "started" && !is_promoted_role(role)) {
-        work.means_less(item.id,
-                        fmt::format("a topology does not carry target-role={}",
-                                    printable(value("target-role"))),
-                        "twinsite's resource will run; set it there again if it shall not.");
+        work.means_less(
+            item.id,
+            fmt::format("a topology does not store target-role={}",
+                        printable(value("target-role"))),
+            "twinsite's resource will be started; set the attribute on it to prevent this.");
     }
     if (!parse_boolean(value("is-managed")).value_or(true)) {
-        work.means_less(item.id, "a topology does not carry is-managed=false",
-                        "twinsite's resource will be managed; set it there again if it shall not.");
+        work.means_less(
+            item.id, "a topology does not store is-managed=false",
+            "twinsite's resource will be managed; set the attribute on it to prevent this.");
     }
     if (item.is_vm() && !parse_boolean(value("allow-migrate")).value_or(false)) {
         work.means_less(item.id,
-                        "it moved by a stop and a start (allow-migrate is not true); a topology's "
-                        "VMs migrate live",
-                        "Where a guest cannot (host devices, local disks), leave it outside of the "
-                        "topology.");
+                        "it was moved by restarting (allow-migrate is not true); VMs in a topology "
+                        "use live migration",
+                        "If the guest cannot migrate (host devices, local disks), leave it out of "
+                        "the topology.");
     }
     std::vector<std::string> lost;
     for (const auto& [name, text] : item.meta) {
@@ -256,11 +257,11 @@ void report_meta(Working& work, const Item& item) {
     }
     if (!lost.empty()) {
         work.means_less(
-            item.id, fmt::format("a topology does not carry {}", printable(join(lost, ", "), 200)),
+            item.id, fmt::format("a topology does not store {}", printable(join(lost, ", "), 200)),
             value("remote-node").empty()
-                ? "Set it on twinsite's resource after apply, which keeps it from then on."
-                : "Without it the guest is no node of the cluster. Set it on twinsite's resource "
-                  "after apply, which keeps it from then on.");
+                ? "Set it on twinsite's resource after apply; later runs preserve it."
+                : "The guest needs this to be a cluster node. Set it on twinsite's resource after "
+                  "apply; later runs preserve it.");
     }
 }
 
@@ -269,23 +270,23 @@ void report_details(Working& work, const Item& item) {
     if (!left.to_set.empty()) {
         work.means_less(
             item.id,
-            fmt::format("a topology does not carry {}", printable(join(left.to_set, ", "), 200)),
-            "Set it on twinsite's resource after apply, which keeps it from then on.");
+            fmt::format("a topology does not store {}", printable(join(left.to_set, ", "), 200)),
+            "Set it on twinsite's resource after apply; later runs preserve it.");
     }
     if (!left.others.empty()) {
-        work.means_less(
-            item.id,
-            fmt::format("twinsite's agent has no {}", printable(join(left.others, ", "), 200)),
-            "docs/admin/migration.md says what does it instead, if anything.");
+        work.means_less(item.id,
+                        fmt::format("twinsite's agent does not support {}",
+                                    printable(join(left.others, ", "), 200)),
+                        "See docs/admin/migration.md for alternatives.");
     }
     if (item.under_a_rule) {
-        work.means_less(item.id, "it has values that hold under a rule only; they were not read",
-                        "Write what the topology shall have of them.");
+        work.means_less(item.id, "it has rule-based values, which were not imported",
+                        "Add the values you need to the topology.");
     }
     const auto role = item.meta.find("target-role");
     if (item.is_fence_device() && role != item.meta.end() && to_lower(role->second) == "stopped") {
-        work.means_less(item.id, "it was switched off (target-role=Stopped)",
-                        "See that the PDU is there: twinsite's device will use it.");
+        work.means_less(item.id, "it was disabled (target-role=Stopped)",
+                        "Make sure that the PDU is available: twinsite's device will use it.");
     }
     if (!item.kind.starts_with("ocf:twinsite:") && !item.is_fence_device() &&
         !item.is_connection()) {
@@ -299,24 +300,23 @@ bool is_placed(const Working& work, const std::string& resource) {
     return !work.luns_behind(resource).empty() || !work.vms_behind(resource).empty();
 }
 
-constexpr std::string_view about_others = "it is about a resource that was not placed itself";
-constexpr std::string_view stays_beside = "It stays beside that resource: apply leaves both alone.";
+constexpr std::string_view about_others = "it refers to a resource that was not imported";
+constexpr std::string_view stays_beside = "apply changes neither the constraint nor that resource.";
 
 void report_preference(Working& work, const Preference& each) {
     if (work.outlet_devices.contains(each.resource)) {
-        return work.means_less(
-            each.constraint,
-            "it says which nodes use a PDU; for twinsite's device all do but the "
-            "one that is switched off",
-            "Nothing to do.");
+        return work.means_less(each.constraint,
+                               "it restricts which nodes use a PDU; with twinsite, any node except "
+                               "the fencing target can use it",
+                               "Nothing to do.");
     }
     const Node* connected = work.topology.node(each.resource);
     if (connected != nullptr && connected->remote) {
         if (each.site != connected->site || each.score < 0) {
             work.means_less(each.constraint,
-                            "it says which members manage a remote node; in a topology those of "
-                            "its site do",
-                            "Remove it: apply leaves it alone.");
+                            "it selects the cluster nodes that manage a remote node; a topology "
+                            "uses those in the same site",
+                            "Remove it manually; apply does not change it.");
         }
         return;
     }
@@ -324,17 +324,18 @@ void report_preference(Working& work, const Preference& each) {
         return work.not_placed(each.constraint, std::string(about_others),
                                std::string(stays_beside));
     }
-    std::string why = "a topology cannot say it";
+    std::string why = "a topology cannot express it";
     if (!each.times.empty()) {
-        why = "its times are no daily window that all LUNs share";
+        why = "its times are not a daily window shared by all LUNs";
     } else if (each.is_about_nobody()) {
-        why = "it means nodes that the cluster does not have yet, and a topology has no such word";
+        why =
+            "it applies to nodes that are not in the cluster yet, which a topology cannot express";
     } else if (each.score < 0) {
-        why = "it keeps its resource away from a node, and a topology has no such word";
+        why = "it keeps its resource away from a node, which a topology cannot express";
     }
     work.not_placed(each.constraint, std::move(why),
-                    "Write it again for twinsite's resource after apply if it is meant; on the old "
-                    "name it has no effect.");
+                    "If you need it, recreate it for twinsite's resource after apply; it has no "
+                    "effect under the old resource name.");
 }
 
 /// Where Pacemaker looks for a resource, and so lets it run, at all.
@@ -344,13 +345,13 @@ void report_discovery(Working& work, const Preference& each) {
     }
     if (each.discovery == "exclusive") {
         work.means_less(each.constraint,
-                        "its resource runs on the nodes that it names only "
-                        "(resource-discovery=exclusive), and a topology has no such word",
-                        "Write it again for twinsite's resource after apply if it is meant.");
+                        "it restricts its resource to the listed nodes "
+                        "(resource-discovery=exclusive), which a topology cannot express",
+                        "If you need it, recreate it for twinsite's resource after apply.");
     } else if (each.discovery == "never") {
         work.means_less(each.constraint,
-                        "Pacemaker does not even look for its resource there "
-                        "(resource-discovery=never); for twinsite's it looks on every node",
+                        "it disables probes on a node (resource-discovery=never); twinsite's "
+                        "resources are probed on all nodes",
                         "Install twinsite on every node of the cluster before you apply.");
     }
 }
@@ -361,24 +362,24 @@ void report_bond(Working& work, const Bond& bond) {
                                std::string(stays_beside));
     }
     if (!is_placed(work, bond.resource) || !is_placed(work, bond.with)) {
-        return work.not_placed(
-            bond.constraint, std::string(about_others),
-            "Write it again for twinsite's resources after apply if it is meant.");
+        return work.not_placed(bond.constraint, std::string(about_others),
+                               "If you need it, recreate it for twinsite's resources after apply.");
     }
-    std::string why = "a topology binds VMs to LUNs and VMs to VMs only";
+    std::string why = "a topology supports dependencies only from VMs to LUNs and between VMs";
     if (!bond.order && bond.score < 0) {
-        why = "it keeps two resources apart, and a topology has no such word";
+        why = "it keeps two resources apart, which a topology cannot express";
     } else if (bond.serialize) {
-        why = "it lets two resources start one at a time, and a topology has no such word";
+        why = "it serializes the start of two resources, which a topology cannot express";
     } else if (!work.luns_behind(bond.resource).empty() && !work.luns_behind(bond.with).empty()) {
-        why = bond.order ? "it orders LUNs, and a topology starts them independently"
-                         : "it holds LUNs on one node, and a topology holds each in its home";
+        why = bond.order
+                  ? "it orders LUNs, but a topology starts them independently"
+                  : "it keeps LUNs on one node, but a topology keeps each LUN in its home site";
     }
     work.not_placed(bond.constraint, std::move(why),
                     !bond.order && bond.score < 0
-                        ? "Give the VMs different \"host\"s, or write it again for twinsite's "
+                        ? "Give the VMs different \"host\" values, or recreate it for twinsite's "
                           "resources after apply."
-                        : "Write it again for twinsite's resources after apply if it is meant.");
+                        : "If you need it, recreate it for twinsite's resources after apply.");
 }
 
 } // namespace

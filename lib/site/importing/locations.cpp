@@ -11,7 +11,7 @@ namespace twinsite::site::importing {
 
 namespace {
 
-constexpr std::string_view other_form = "its rule is of a form that a topology cannot say";
+constexpr std::string_view other_form = "its rule has a form that a topology cannot express";
 
 /// One DateSpec for each date_spec; false for times that are no daily window.
 bool read_times(const Xml& element, std::vector<DateSpec>& times) {
@@ -87,7 +87,7 @@ private:
         if (!work_.known_attributes.contains(
                 attribute)) { // it is set while the cluster runs, as pingd is
             verdict_.why_not =
-                fmt::format("its rule asks for the node attribute \"{}\"", printable(attribute));
+                fmt::format("its rule tests the node attribute \"{}\"", printable(attribute));
             return false;
         }
         verdict_.by_name = verdict_.by_name || attribute == "#uname" || attribute == "#id";
@@ -114,7 +114,8 @@ private:
         const bool less_or_more =
             operation == "lt" || operation == "lte" || operation == "gt" || operation == "gte";
         if (!less_or_more || type == "version") {
-            verdict_.why_not = fmt::format("its rule asks \"{}\"", printable(operation));
+            verdict_.why_not =
+                fmt::format("its rule uses the operation \"{}\"", printable(operation));
             return false;
         }
         const double difference =

@@ -93,9 +93,9 @@ public:
             work_.not_known(
                 fmt::format("/luns/{}/mirror", lun_.name),
                 work_.sources.drbd.empty()
-                    ? "disks, port and protocol stand in DRBD's own configuration"
-                    : "none of DRBD's files describes it: disks, port and protocol are missing",
-                "Write them, or give --drbd with the resource's file.");
+                    ? "disks, port and protocol are in the DRBD configuration"
+                    : "no DRBD configuration file defines it: disks, port and protocol are missing",
+                "Add them, or pass the resource file with --drbd.");
         }
         for (const Replica& replica : lun_.replicas()) {
             for (Node& node : work_.topology.nodes) {
@@ -125,8 +125,9 @@ private:
             item_.clone.empty() ||
             (promotable != item_.meta.end() && !parse_boolean(promotable->second).value_or(true));
         if (plain) {
-            work_.not_placed(item_.id, "it is no promotable clone",
-                             "A LUN's mirror is made as one; remove the plain resource first.");
+            work_.not_placed(item_.id, "it is not a promotable clone",
+                             "twinsite creates the mirror as a promotable clone; remove the "
+                             "existing resource first.");
         }
     }
 
@@ -162,9 +163,11 @@ private:
             }
             return;
         }
-        work_.not_known(fmt::format("/luns/{}/mirror/nodes", lun_.name),
-                        fmt::format("{} nodes may run the mirror; two hold the data", nodes.size()),
-                        "Name the two, or give --drbd with the resource's file.");
+        work_.not_known(
+            fmt::format("/luns/{}/mirror/nodes", lun_.name),
+            fmt::format("{} nodes may run the mirror, but exactly two must hold the data",
+                        nodes.size()),
+            "Specify the two nodes, or pass the resource file with --drbd.");
     }
 
     [[nodiscard]] const Node* node_of(const DrbdHost& host) const {
@@ -209,10 +212,11 @@ private:
             } else if (is_third(host)) {
                 tiebreaker(host);
             } else {
-                work_.means_less(subject(),
-                                 "a member without a copy (disk none) is kept only as the "
-                                 "tiebreaker of two copies: a node of the cluster, with node-id 2",
-                                 "The witness and fencing take its part: docs/admin/isolation.md.");
+                work_.means_less(
+                    subject(),
+                    "a diskless member (disk none) is imported only as the tiebreaker for two "
+                    "replicas, and must be a cluster node with node-id 2",
+                    "The witness and fencing replace it; see docs/admin/isolation.md.");
             }
         }
         volumes(copies.empty() ? drbd_->hosts : std::vector{*copies.front()});
@@ -228,11 +232,12 @@ private:
             copies.begin(), copies.end(), [&](const DrbdHost* host) { return !is_third(*host); });
         if (third - copies.begin() != 2) {
             lun_.mirror.port = copies.empty() ? 0 : copies.front()->port;
-            work_.not_known(fmt::format("/luns/{}/mirror/nodes", lun_.name),
-                            fmt::format("DRBD keeps {} cop{} of it; a LUN has one in each site, "
-                                        "and perhaps a third with node-id 2",
-                                        copies.size(), copies.size() == 1 ? "y" : "ies"),
-                            "Name the two, and take the others out of DRBD's file.");
+            work_.not_known(
+                fmt::format("/luns/{}/mirror/nodes", lun_.name),
+                fmt::format("DRBD keeps {} cop{} of it; a LUN has one in each site, and optionally "
+                            "a third with node-id 2",
+                            copies.size(), copies.size() == 1 ? "y" : "ies"),
+                "Specify two nodes, and remove the others from the DRBD configuration.");
             return;
         }
         for (const DrbdHost* host : copies) {
@@ -242,15 +247,17 @@ private:
             numbers(copies);
         }
         if (!other_names_.empty()) {
-            work_.means_less(subject(),
-                             fmt::format("DRBD calls its hosts {}; twinsite's file uses the "
-                                         "cluster's names",
-                                         join(other_names_, " and ")),
-                             "They must be what \"uname -n\" answers there.");
+            work_.means_less(
+                subject(),
+                fmt::format(
+                    "DRBD uses the host names {}; the generated file uses the cluster node names",
+                    join(other_names_, " and ")),
+                "The node names must match the output of \"uname -n\" on each host.");
         }
         if (drbd_->by_linstor) {
-            work_.means_less(subject(), "LINSTOR writes its file, and would write over twinsite's",
-                             "Take the resource out of LINSTOR before you use twinsite's file.");
+            work_.means_less(
+                subject(), "LINSTOR manages its configuration file and would overwrite twinsite's",
+                "Remove the resource from LINSTOR before you use the generated file.");
         }
     }
 
@@ -260,9 +267,10 @@ private:
         const int loaded = work_.sources.drbd_module;
         lun_.mirror.drbd = said == "9" || loaded >= 9 ? "9" : "8.4";
         if (said.empty() && loaded == 0) {
-            work_.not_known(fmt::format("/luns/{}/mirror/drbd", lun_.name),
-                            "DRBD 8.4 and 9 read its file alike; 8.4 was written",
-                            "Write \"9\" where /proc/drbd says so: each wants another file.");
+            work_.not_known(
+                fmt::format("/luns/{}/mirror/drbd", lun_.name),
+                "its file is valid for both DRBD 8.4 and 9; assuming 8.4",
+                "Set \"9\" if /proc/drbd reports that version: the generated files differ.");
         }
     }
 
@@ -274,9 +282,8 @@ private:
         if (one) {
             work_.not_known(
                 fmt::format("/luns/{}/mirror/nodes", lun_.name),
-                fmt::format("both copies are in the site {}; a LUN has one in each", site),
-                "Move a copy to the other site first, or leave the LUN out of the "
-                "topology.");
+                fmt::format("both replicas are in the site {}; a LUN needs one in each site", site),
+                "Move a replica to the other site first, or leave the LUN out of the topology.");
         }
         return one;
     }
@@ -292,11 +299,11 @@ private:
                 host->node_id != site - sites.begin()) {
                 return work_.in_the_way(
                     subject(),
-                    fmt::format("the metadata of its copies have the numbers {} and {} (node-id), "
-                                "and twinsite's file says {}: DRBD would not attach them",
+                    fmt::format("its replicas have node-id {} and {} in their metadata, but "
+                                "twinsite uses {}: DRBD would not attach them",
                                 copies[0]->node_id, copies[1]->node_id,
                                 "0 in the first site, 1 in the second"),
-                    "Take the LUN out of the topology, or move its data to a new one.");
+                    "Remove the LUN from the topology, or move its data to a new LUN.");
             }
         }
     }
@@ -346,17 +353,18 @@ private:
 
     void replica(const DrbdHost& host) {
         if (host.port != 0 && lun_.mirror.port != 0 && lun_.mirror.port != host.port) {
-            work_.means_less(subject(), "its hosts listen on different ports; a LUN has one",
-                             "The first was written; see that it is free on both.");
+            work_.means_less(
+                subject(), "its hosts listen on different ports; a LUN uses the same port on both",
+                "The first port was imported; make sure that it is free on both hosts.");
         } else if (host.port != 0) {
             lun_.mirror.port = host.port;
         }
         const Node* node = node_of(host);
         if (node == nullptr) {
             work_.not_known(fmt::format("/luns/{}/mirror/nodes", lun_.name),
-                            fmt::format("DRBD's host {} is no node of the cluster",
+                            fmt::format("the DRBD host {} is not a cluster node",
                                         printable(host.name.empty() ? host.address : host.name)),
-                            "Name the node that holds this copy.");
+                            "Specify the node that holds this replica.");
             return;
         }
         if (!host.name.empty() && node->name != host.name) {
@@ -364,8 +372,8 @@ private:
         }
         if (lun_.has_replica_on(node->name)) {
             work_.not_known(fmt::format("/luns/{}/mirror/nodes", lun_.name),
-                            fmt::format("two of DRBD's hosts are the node {}", node->name),
-                            "Name the node that holds the other copy.");
+                            fmt::format("two DRBD hosts map to the node {}", node->name),
+                            "Specify the node that holds the other replica.");
             return;
         }
         auto volume = lun_.volumes.begin();
@@ -388,9 +396,9 @@ private:
             const std::string mine = address == first ? std::string{} : address;
             if (node.storage && known != mine) {
                 work_.means_less(subject(),
-                                 "it replicates over another address than other mirrors of its "
-                                 "node; a node has one for storage",
-                                 "Write the one that all shall use as \"storage\".");
+                                 "it replicates over a different address than the node's other "
+                                 "mirrors; a node has only one storage address",
+                                 "Set \"storage\" to the address that all mirrors should use.");
             } else {
                 node.storage_address = mine;
             }

@@ -48,14 +48,14 @@ private:
         lun_.target.implementation = word == "tgt" ? "tgt" : "lio";
         if (word.empty() && !is_twinsite(item_)) {
             work_.not_known(fmt::format("/luns/{}/target/implementation", lun_.name),
-                            "its agent chose by what was installed; lio was written",
-                            "On the node that serves it \"targetcli ls\" shows a target of LIO's, "
-                            "\"tgtadm --mode target --op show\" one of tgt's.");
+                            "its agent detected the implementation automatically; assuming lio",
+                            "Check on the active node: \"targetcli ls\" lists LIO targets, and "
+                            "\"tgtadm --mode target --op show\" lists tgt targets.");
         } else if (!word.empty() && word != "tgt" && !word.starts_with("lio")) {
             // iet and scst have no equal here.
             work_.means_less(item_.id,
                              fmt::format("its implementation \"{}\" becomes lio", printable(word)),
-                             "Initiators log in again once when it is replaced.");
+                             "Initiators will reconnect once when the target is replaced.");
         }
     }
 
@@ -75,11 +75,11 @@ private:
         }
         // They stay in the list: without one everybody may log in, so "check" must refuse it.
         if (std::any_of(all.begin(), all.end(), is_address_of_initiator)) {
-            work_.not_known(fmt::format("/luns/{}/target/initiators", lun_.name),
-                            "its target lets in addresses, and a topology's lets in initiators by "
-                            "their names",
-                            "Write their names instead: they stand in "
-                            "/etc/iscsi/initiatorname.iscsi on each.");
+            work_.not_known(
+                fmt::format("/luns/{}/target/initiators", lun_.name),
+                "its target restricts access by IP address, but a topology uses initiator names",
+                "List the initiator names instead; see /etc/iscsi/initiatorname.iscsi on each "
+                "initiator.");
         }
     }
 
@@ -97,7 +97,7 @@ private:
         static_cast<void>(item_.take("incoming_password"));
         if (lun_.target.chap_secret_file.empty()) {
             lun_.target.chap_secret_file = fmt::format("/etc/twinsite/{}.chap", lun_.name);
-            work_.means_less(item_.id, "its CHAP password stands in the CIB and was not copied",
+            work_.means_less(item_.id, "its CHAP password is stored in the CIB and was not copied",
                              "Write it into the LUN's \"chap_secret_file\" on the storage nodes, "
                              "readable by root only.");
         }
@@ -119,14 +119,15 @@ private:
         if (exports.empty()) {
             return work_.not_known(fmt::format("/luns/{}/target/lun", lun_.name),
                                    "its target exports no logical unit",
-                                   "Write the number initiators shall see.");
+                                   "Specify the LUN number that initiators should see.");
         }
         for (const Item* unit : units_) {
             if (!is_unit_number(unit->parameter("lun"))) {
                 work_.not_known(fmt::format("/luns/{}/target/lun", lun_.name),
-                                fmt::format("the number of {} is none (\"{}\")", unit->id,
+                                fmt::format("{} has an invalid LUN number (\"{}\")", unit->id,
                                             printable(unit->parameter("lun"))),
-                                "Write the number initiators see now, or they lose the disk.");
+                                "Specify the LUN number that initiators currently see, or they "
+                                "will lose the disk.");
             }
         }
         serials();
@@ -140,10 +141,10 @@ private:
         }
         for (std::size_t i = 1; i < exports.size(); ++i) {
             work_.not_placed(item_.id,
-                             fmt::format("no file of DRBD's says that its logical unit {} ({}) is "
-                                         "another volume of the mirror",
+                             fmt::format("no DRBD configuration file shows that its logical unit "
+                                         "{} ({}) is another volume of the mirror",
                                          exports[i].number, printable(exports[i].path)),
-                             "Give --drbd with the resource's file, and import again.");
+                             "Pass the resource file with --drbd and import again.");
         }
     }
 
@@ -151,12 +152,12 @@ private:
     void serials() {
         for (const Item* unit : units_) {
             if (unit->parameter("scsi_sn").empty()) {
-                work_.means_less(unit->id,
-                                 "the old agent made the disk's serial number from the name of "
-                                 "this resource; twinsite makes another one",
-                                 "Where an initiator finds the disk by its serial or WWN, read the "
-                                 "old one there (lsblk -o NAME,SERIAL,WWN) and set scsi_sn on "
-                                 "twinsite's target.");
+                work_.means_less(
+                    unit->id,
+                    "the old agent derived the disk's serial number from the resource name; "
+                    "twinsite generates a different one",
+                    "If an initiator identifies the disk by serial number or WWN, read the old "
+                    "value there (lsblk -o NAME,SERIAL,WWN) and set scsi_sn on twinsite's target.");
             }
         }
     }
@@ -167,11 +168,12 @@ private:
             if (std::none_of(exports.begin(), exports.end(), [&](const ExportedUnit& unit) {
                     return unit.number == volume.number;
                 })) {
-                work_.means_less(item_.id,
-                                 fmt::format("it does not export volume {} of its mirror; a "
-                                             "topology's target exports all",
-                                             volume.number),
-                                 "Initiators will see one disk more.");
+                work_.means_less(
+                    item_.id,
+                    fmt::format(
+                        "it does not export volume {} of its mirror; twinsite exports all volumes",
+                        volume.number),
+                    "Initiators will see an additional disk.");
             }
         }
     }
@@ -183,14 +185,16 @@ private:
             if (portal.port != 3260) {
                 work_.means_less(
                     item_.id,
-                    fmt::format("it listens on port {}, a topology's targets on 3260", portal.port),
-                    "Tell the initiators the new port when you replace it.");
+                    fmt::format("it listens on port {}, but targets in a topology use port 3260",
+                                portal.port),
+                    "Configure the new port on the initiators when you replace the target.");
             }
         }
         if (all.size() > 1) {
-            work_.means_less(item_.id,
-                             fmt::format("it has {} portals, a topology's targets one", all.size()),
-                             "Initiators with several paths keep the one that is written.");
+            work_.means_less(
+                item_.id,
+                fmt::format("it has {} portals, but the imported target has one", all.size()),
+                "Initiators with multiple paths keep only the imported one.");
         }
     }
 };
@@ -231,12 +235,13 @@ void read_one(Working& work, Item& item, const std::string& place, Address& addr
     address.prefix = prefix_of(mask);
     if (address.ip.empty()) {
         work.not_known(place + "/ip",
-                       fmt::format("{} does not say it by a name that is known", item.id),
-                       "Write the one that initiators use.");
+                       fmt::format("{} does not specify it in a recognized parameter", item.id),
+                       "Specify the value that initiators use.");
     }
     if (address.prefix == 0 && !mask.empty()) {
-        work.not_known(place + "/prefix", fmt::format("\"{}\" is no netmask", printable(mask)),
-                       "Write how many bits the network has.");
+        work.not_known(place + "/prefix",
+                       fmt::format("\"{}\" is not a valid netmask", printable(mask)),
+                       "Specify the network's prefix length.");
     }
     if (address.prefix != 0) {
         static_cast<void>(item.take("cidr_netmask"));
@@ -273,11 +278,11 @@ void read_address(Working& work, const std::vector<Item*>& addresses, const Item
             continue;
         }
         const std::string why =
-            fmt::format("the LUN {} has the address {} already", lun.name, lun.address.ip);
+            fmt::format("the LUN {} already has the address {}", lun.name, lun.address.ip);
         work.refused.emplace(other->id, why);
         work.not_placed(other->id, why,
-                        "A LUN has one address, or two that its target listens on; keep the other "
-                        "outside of twinsite.");
+                        "A LUN has one address, or two if its target listens on both; manage this "
+                        "one outside twinsite.");
     }
 }
 

@@ -94,10 +94,10 @@ private:
         }
         if (name.empty() || names_.contains(name)) {
             return refuse(members(family),
-                          name.empty() ? "its mirror names no drbd_resource"
-                                       : fmt::format("another mirror has the DRBD resource \"{}\" "
-                                                     "already",
-                                                     printable(name)),
+                          name.empty()
+                              ? "its mirror does not set drbd_resource"
+                              : fmt::format("another mirror already uses the DRBD resource \"{}\"",
+                                            printable(name)),
                           "Correct or remove the mirror, and import again.");
         }
         if (const Refusal no = refusal(family, name, drbd); !no.why.empty()) {
@@ -127,9 +127,8 @@ private:
     [[nodiscard]] Refusal refusal(const Family& family, const std::string& name,
                                   const DrbdResource* drbd) const {
         if (drbd != nullptr && !drbd->fault.empty()) {
-            return {fmt::format("DRBD's resource {}: {}", printable(name), drbd->fault),
-                    "Leave it as it is, outside of the topology, or move its data to a LUN of "
-                    "twinsite's."};
+            return {fmt::format("DRBD resource {}: {}", printable(name), drbd->fault),
+                    "Keep it outside the topology, or move its data to a twinsite LUN."};
         }
         for (const auto& [target, mirrors] : families_.contested) {
             if (std::find(mirrors.begin(), mirrors.end(), family.mirror) != mirrors.end()) {
@@ -141,23 +140,22 @@ private:
             for (const std::size_t index : *part) {
                 for (const ExportedUnit& unit : exported(item(index))) {
                     if (!is_device_of(unit.path, name, drbd)) {
-                        return {fmt::format("{} exports {}, not the device of the mirror {}: "
-                                            "twinsite would export the device itself, and "
-                                            "initiators would see what lies below, such as LVM's "
-                                            "label",
-                                            item(index).id, printable(unit.path), printable(name)),
-                                "Leave it as it is, outside of the topology, or move its data to a "
-                                "LUN of twinsite's."};
+                        return {
+                            fmt::format("{} exports {}, not the device of the mirror {}: twinsite "
+                                        "would export the whole device, and initiators would see "
+                                        "its raw contents, such as an LVM label",
+                                        item(index).id, printable(unit.path), printable(name)),
+                            "Keep it outside the topology, or move its data to a twinsite LUN."};
                     }
                     if (const auto volume =
                             drbd == nullptr ? std::nullopt : drbd->volume_at(unit.path);
                         volume && drbd->has_volumes() && *volume != unit.number) {
-                        return {fmt::format("{} exports volume {} of the mirror {} as LUN {}, and "
-                                            "twinsite gives a volume one number for both: guests "
-                                            "would find another disk",
-                                            item(index).id, *volume, printable(name), unit.number),
-                                "Leave it as it is, outside of the topology, or move its data to a "
-                                "LUN of twinsite's."};
+                        return {
+                            fmt::format("{} exports volume {} of the mirror {} as LUN {}, but "
+                                        "twinsite uses the volume number as the LUN number: guests "
+                                        "would see a different disk",
+                                        item(index).id, *volume, printable(name), unit.number),
+                            "Keep it outside the topology, or move its data to a twinsite LUN."};
                     }
                     exports_itself = true;
                 }
@@ -174,13 +172,13 @@ private:
     }
 
     static Refusal carries(const std::string& name, const Item& user) {
-        return {fmt::format("the mirror {} carries {} ({}), and a LUN is a block device for VMs",
+        return {fmt::format("the mirror {} holds {} ({}), but a LUN is a block device for VMs",
                             printable(name), user.id, user.kind.substr(user.kind.rfind(':') + 1)),
-                "It stays in the cluster as it is: apply leaves it alone."};
+                "It remains in the cluster; apply does not change it."};
     }
 
     static constexpr std::string_view one_each =
-        "Give each mirror a target and an address of its own, and import again.";
+        "Give each mirror its own target and address, and import again.";
 
     [[nodiscard]] std::string several(std::size_t target,
                                       const std::vector<std::size_t>& mirrors) const {
@@ -189,7 +187,8 @@ private:
         for (const std::size_t index : mirrors) {
             ids.push_back(item(index).id);
         }
-        return fmt::format("{} is bound to several mirrors: {}", item(target).id, join(ids, ", "));
+        return fmt::format("{} is associated with several mirrors: {}", item(target).id,
+                           join(ids, ", "));
     }
 
     /// Unless the device is known to be elsewhere: "LABEL=web" or /dev/vg0/web may well lie on the
@@ -231,9 +230,9 @@ private:
             }
             for (std::size_t i = 1; i < family.targets.size(); ++i) {
                 work_.not_placed(item(family.targets[i]).id,
-                                 fmt::format("the LUN {} has the target {} already", lun.name,
+                                 fmt::format("the LUN {} already has the target {}", lun.name,
                                              item(family.targets[0]).id),
-                                 "One target for each LUN; remove the other.");
+                                 "A LUN can have only one target; remove the other.");
             }
             read_target(work_, item(family.targets[0]), units, lun);
         }
@@ -249,14 +248,15 @@ private:
             return without_target(family, lun);
         }
         if (item(family.mirror).is_promoted_twice()) {
-            work_.means_less(item(family.mirror).id,
-                             "it was promoted on two nodes at once; a LUN with a target is on one",
-                             "Initiators that use a path to each node will lose one of them.");
+            work_.means_less(
+                item(family.mirror).id,
+                "it was promoted on two nodes at once; a LUN with a target is promoted on only one",
+                "Initiators that use a path to each node will lose one of them.");
         }
         if (addresses.empty() && !has_shared_address(*target)) {
             work_.not_known(fmt::format("/luns/{}/address", lun.name),
-                            "no address is bound to its target",
-                            "Write the one that initiators shall use; it moves with the LUN.");
+                            "no address is associated with its target",
+                            "Specify the floating address that initiators should use.");
         }
     }
 
@@ -274,17 +274,16 @@ private:
 
     void without_target(const Family& family, const Lun& lun) {
         if (!lun.address.ip.empty()) {
-            work_.not_known(fmt::format("/luns/{}/target", lun.name),
-                            "it has an address but no target",
-                            "Write the target, or remove the address: then VMs use the mirror's "
-                            "device on their own host.");
+            work_.not_known(
+                fmt::format("/luns/{}/target", lun.name), "it has an address but no target",
+                "Add a target, or remove the address so that VMs use the local DRBD device.");
         }
         const Item& mirror = item(family.mirror);
         if (lun.address.ip.empty() && is_without_user(family)) {
-            work_.not_known(fmt::format("/luns/{}/target", lun.name),
-                            "no target exports it, and no VM is bound to it",
-                            "Name it in the \"luns\" of the VMs that use it, or leave it out of "
-                            "the topology.");
+            work_.not_known(
+                fmt::format("/luns/{}/target", lun.name),
+                "no target exports it, and no VM depends on it",
+                "Add it to the \"luns\" of the VMs that use it, or leave it out of the topology.");
         }
         if (!mirror.is_promoted_twice()) {
             work_.means_less(mirror.id,
@@ -304,9 +303,8 @@ private:
 
     void shared_addresses() {
         for (const std::size_t index : families_.shared_addresses) {
-            refuse({index},
-                   "several LUNs are reached through it, and a LUN has an address of its own",
-                   "Write an \"address\" for each of the LUNs; initiators then log in there.");
+            refuse({index}, "several LUNs share it, but each LUN needs its own address",
+                   "Set an \"address\" for each LUN, and point the initiators to it.");
         }
     }
 
@@ -323,9 +321,10 @@ private:
     void unused_drbd_resources() {
         for (const DrbdResource& drbd : work_.drbd) {
             if (!drbd.used) {
-                work_.not_placed(fmt::format("DRBD resource {}", printable(drbd.name)),
-                                 "no mirror of the cluster uses it",
-                                 "It stays as it is: twinsite writes files for its LUNs only.");
+                work_.not_placed(
+                    fmt::format("DRBD resource {}", printable(drbd.name)),
+                    "no mirror in the cluster uses it",
+                    "It remains unchanged: twinsite generates files only for its own LUNs.");
             }
         }
     }

@@ -36,8 +36,8 @@ public:
             if (work_.topology.node(node) == nullptr) {
                 work_.not_known(
                     "--site",
-                    fmt::format("it names {}, which is no member of the cluster", printable(node)),
-                    "Write nodes as \"crm_node --list\" does.");
+                    fmt::format("it refers to {}, which is not a cluster member", printable(node)),
+                    "Use the node names shown by \"crm_node --list\".");
             }
         }
         report_unknown();
@@ -76,14 +76,14 @@ private:
         if ((node.remote && !(has_site(element) && take_connection(node))) ||
             element.get("type") == "ping" || node.name.empty()) {
             work_.not_placed(std::string(element.get("id")),
-                             "it is a remote node, and no host in one of the sites",
-                             "If it shall run VMs, say where it stands, as for the other nodes. "
-                             "Else leave it as it is.");
+                             "it is a remote node that is not assigned to a site",
+                             "If it should run VMs, assign it to a site like the other nodes. "
+                             "Otherwise no action is needed.");
             return;
         }
         if (work_.topology.node(node.name) != nullptr) {
-            work_.not_placed(node.name, "the CIB has two nodes of this name",
-                             "Remove the one that is gone: crm_node --remove.");
+            work_.not_placed(node.name, "the CIB has two nodes with this name",
+                             "Remove the obsolete node: crm_node --remove.");
             return;
         }
         node.id = static_cast<std::uint32_t>(
@@ -94,9 +94,8 @@ private:
         const Values utilization =
             work_.inventory.references().values(element, "utilization", &under_a_rule);
         if (under_a_rule) {
-            work_.means_less(node.name,
-                             "it has values that hold under a rule only; they were not read",
-                             "Nothing to do, unless they are about its site or its memory.");
+            work_.means_less(node.name, "it has rule-based values, which were not imported",
+                             "Nothing to do, unless they define its site or memory.");
         }
         report_rest(node.name, attributes);
         node.site = site_of(node.name, attributes);
@@ -128,9 +127,10 @@ private:
             const auto found = attributes.find(name);
             if (found != attributes.end() && parse_boolean(found->second).value_or(false)) {
                 work_.means_less(
-                    node, fmt::format("it is in {}; a topology counts it all the same", name),
-                    "Apply leaves that as it is. Without the node the others must do "
-                    "with less: see \"twinsite whatif --fail\".");
+                    node,
+                    fmt::format("it is in {} mode, but a topology still counts its capacity", name),
+                    "apply does not change this. To check the capacity of the remaining nodes, run "
+                    "\"twinsite whatif --fail\".");
             }
         }
     }
@@ -144,8 +144,8 @@ private:
             const auto number = parse_integer(found->second, 0, std::int64_t{1} << 40);
             if (!number) {
                 work_.not_known(fmt::format("/nodes/{}/memory_mib", node),
-                                fmt::format("its utilization {} is no whole number", name),
-                                "Write how many MiB its VMs may use.");
+                                fmt::format("its utilization {} is not an integer", name),
+                                "Specify the memory available to its VMs, in MiB.");
             }
             return number.value_or(0);
         }
@@ -184,24 +184,24 @@ private:
 
     void report_unknown() {
         for (const std::string& node : without_site_) {
-            work_.not_known(fmt::format("/nodes/{}/site", node), "nothing says where it stands",
-                            fmt::format("Say --site SITE={}, or set the node attribute \"{}\".",
+            work_.not_known(fmt::format("/nodes/{}/site", node), "its site is unknown",
+                            fmt::format("Pass --site SITE={}, or set the node attribute \"{}\".",
                                         join(without_site_, ","), work_.sources.site_attribute));
         }
         if (work_.topology.sites.size() != 2) {
             const std::string attribute = work_.topology.nodes.size() > 2 ? likely_attribute() : "";
             work_.not_known(
                 "/sites",
-                fmt::format("the nodes stand in {} sites, and a topology has two",
+                fmt::format("the nodes are in {} sites, but a topology has two",
                             work_.topology.sites.size()),
                 work_.topology.sites.size() > 2
-                    ? "Say --site SITE=NODE,NODE for two of them. At a third place there can be a "
-                      "witness (docs/admin/isolation.md), and no node."
+                    ? "Pass --site SITE=NODE,NODE for two of them. A third site can host a witness "
+                      "(docs/admin/isolation.md), but no nodes."
                 : attribute.empty()
-                    ? "Say which node stands where: --site SITE=NODE,NODE, once for each site."
-                    : fmt::format("If the node attribute \"{0}\" names the site, say "
-                                  "--site-attribute {0}; else say --site SITE=NODE,NODE, once for "
-                                  "each site.",
+                    ? "Assign the nodes to sites with --site SITE=NODE,NODE, once for each site."
+                    : fmt::format("If the node attribute \"{0}\" holds the site name, pass "
+                                  "--site-attribute {0}; otherwise pass --site SITE=NODE,NODE, "
+                                  "once for each site.",
                                   printable(attribute)));
         }
     }

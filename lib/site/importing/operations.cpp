@@ -120,15 +120,17 @@ private:
         if (!lost_.empty()) {
             work_.means_less(
                 item_.id,
-                fmt::format("a topology does not carry {}", printable(join(lost_, ", "), 200)),
-                "Set it on the operation of twinsite's resource after apply, which keeps it.");
+                fmt::format("a topology does not store {}", printable(join(lost_, ", "), 200)),
+                "Set it on the operation of twinsite's resource after apply; later runs preserve "
+                "it.");
         }
         if (!longer_.empty()) {
-            work_.means_less(item_.id,
-                             fmt::format("it had more time than twinsite's VMs have: {}",
-                                         printable(join(longer_, ", "), 200)),
-                             "A migration that takes longer is given up, and the guest stays: set "
-                             "the timeout on twinsite's resource after apply, which keeps it.");
+            work_.means_less(
+                item_.id,
+                fmt::format("its timeouts are longer than twinsite's: {}",
+                            printable(join(longer_, ", "), 200)),
+                "A migration that times out is aborted, and the guest stays on its host. Set the "
+                "timeout on twinsite's resource after apply; later runs preserve it.");
         }
     }
 };

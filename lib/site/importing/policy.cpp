@@ -81,10 +81,9 @@ public:
     void run() {
         isolation();
         if (defaults_change_) {
-            work_.means_less("rsc_defaults",
-                             "it has values that hold under a rule only; they were not read",
-                             "Choose \"failback\": a window where stickiness changed with the time "
-                             "of day.");
+            work_.means_less(
+                "rsc_defaults", "it has rule-based values, which were not imported",
+                "Choose \"failback\"; use a window if stickiness depended on the time of day.");
         }
         bonds();
         if (!window()) {
@@ -116,20 +115,20 @@ private:
         }
         if (stop && watched) {
             work_.means_less("no-quorum-policy",
-                             "it is stop, and a node without quorum is ended by its watchdog; that "
-                             "is the policy majority",
+                             "it is stop, and a node without quorum self-fences through its "
+                             "watchdog; this matches the majority policy",
                              "Choose \"isolation\" (docs/admin/isolation.md); apply then sets it.");
         }
         if (!majority && quorum != "freeze") {
-            work_.means_less("no-quorum-policy",
-                             fmt::format("it is {}, which is neither isolation policy; keep-home "
-                                         "was written",
-                                         quorum.empty() ? "not set (stop)" : printable(quorum)),
-                             "Choose \"isolation\" (docs/admin/isolation.md); apply then sets it.");
+            work_.means_less(
+                "no-quorum-policy",
+                fmt::format("it is {}, which matches no isolation policy; using keep-home",
+                            quorum.empty() ? "not set (stop)" : printable(quorum)),
+                "Choose \"isolation\" (docs/admin/isolation.md); apply then sets it.");
         }
         if (parse_boolean(value("stonith-enabled")).value_or(true) == false) {
-            work_.means_less("stonith-enabled", "fencing is switched off; apply switches it on",
-                             "Name every node's outlets in \"power\" before you apply.");
+            work_.means_less("stonith-enabled", "fencing is disabled; apply enables it",
+                             "List every node's outlets in \"power\" before you apply.");
         }
     }
 
@@ -209,18 +208,18 @@ private:
         }
         if (returns + stays == 0 && !(work_.lun_of.empty() && work_.vm_of.empty())) {
             policy_.failback = Failback::manual;
-            return work_.means_less("/policy/failback",
-                                    "no constraint draws anything home, so that what moved stayed "
-                                    "there; manual was written",
-                                    "Choose \"failback\".");
+            return work_.means_less(
+                "/policy/failback",
+                "no constraint moves resources back to a home site; using manual",
+                "Choose \"failback\".");
         }
         policy_.failback = stays > returns ? Failback::manual : Failback::automatic;
         if (stays > 0 && returns > 0) {
-            work_.means_less("resource-stickiness",
-                             fmt::format("{} return home by themselves and {} do not; {} was "
-                                         "written for all",
-                                         returns, stays, to_string(policy_.failback)),
-                             "Choose \"failback\".");
+            work_.means_less(
+                "resource-stickiness",
+                fmt::format("{} fail back automatically and {} do not; using {} for all", returns,
+                            stays, to_string(policy_.failback)),
+                "Choose \"failback\".");
         }
     }
 
@@ -266,11 +265,12 @@ private:
         policy_.vm_follows_lun = weak == 0 || strong >= weak;
         policy_.overflow = infinite == 0 || !policy_.vm_follows_lun;
         if (weak > 0 && strong > 0) {
-            work_.means_less("/policy/vm_follows_lun",
-                             fmt::format("{} VM(s) go where their LUN is and {} stay at home; {} "
-                                         "was written for all",
-                                         strong, weak, policy_.vm_follows_lun),
-                             "Choose \"vm_follows_lun\".");
+            work_.means_less(
+                "/policy/vm_follows_lun",
+                fmt::format(
+                    "{} VM(s) follow their LUN and {} stay in their home site; using {} for all",
+                    strong, weak, policy_.vm_follows_lun),
+                "Choose \"vm_follows_lun\".");
         }
     }
 };

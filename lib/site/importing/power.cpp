@@ -51,23 +51,22 @@ private:
         }
         const PowerAgent* agent = power_agent(type);
         if (agent == nullptr) {
-            return leave(item, "it switches no PDU outlets",
-                         "Name each node's outlets in \"power\"; the device itself stays as it is, "
-                         "apply leaves it alone.");
+            return leave(item, "it does not control PDU outlets",
+                         "List each node's outlets in \"power\". apply does not change the "
+                         "existing device.");
         }
         auto feeds = feeds_of(item);
         const auto others = take_others(feeds);
         const std::string address = take_first(item, {"ip", "ipaddr", "pduip"});
         if (feeds.empty() || address.empty()) {
-            return leave(item,
-                         "it does not say which outlets of which PDU feed which node of this "
-                         "cluster",
-                         "Write \"pdus\" and each node's \"power\" by hand; what an agent finds by "
-                         "its name on the PDU has a number there, too.");
+            return leave(item, "it does not map cluster nodes to PDU outlets",
+                         "Add \"pdus\" and each node's \"power\" manually. Use outlet numbers, "
+                         "even if the old agent used outlet names.");
         }
         for (const std::string& other : others) {
-            work_.means_less(item.id, other,
-                             "See that nothing else relies on this device before you remove it.");
+            work_.means_less(
+                item.id, other,
+                "Make sure that nothing else relies on this device before you remove it.");
         }
         const std::string pdu = pdu_of(item, *agent, address, feeds);
         work_.outlet_devices.insert(item.id);
@@ -93,13 +92,13 @@ private:
                 return to_lower(node.name) == to_lower(feed.node);
             });
             if (found == nodes.end()) {
-                others.push_back(fmt::format("it also fences {}, which is no member of the cluster",
+                others.push_back(fmt::format("it also fences {}, which is not a cluster member",
                                              printable(feed.node)));
                 return true;
             }
             feed.node = found->name;
             if (feed.outlets.empty()) {
-                others.push_back(fmt::format("it names no outlets of {}", feed.node));
+                others.push_back(fmt::format("it lists no outlets for {}", feed.node));
             }
             return feed.outlets.empty();
         });
@@ -146,8 +145,8 @@ private:
             }
         }
         work_.not_known("/nodes/*/watchdog",
-                        "which device sbd uses is not in the cluster's configuration; "
-                        "/dev/watchdog was written",
+                        "the cluster configuration does not specify sbd's watchdog device; "
+                        "assuming /dev/watchdog",
                         "Compare with SBD_WATCHDOG_DEV in sbd's configuration.");
     }
 
@@ -162,7 +161,7 @@ private:
             if (const std::string site = site_of(feeds); site != pdu.site) {
                 pdu.site = "";
                 work_.not_known(fmt::format("/pdus/{}/site", pdu.name),
-                                "it feeds nodes of both sites", "Write where it stands.");
+                                "it powers nodes in both sites", "Specify its site.");
             }
             return pdu.name;
         }
@@ -241,10 +240,9 @@ private:
                              "root only.");
         }
         if (agent.version.empty()) {
-            work_.not_known(
-                fmt::format("/pdus/{}/snmp", pdu.name),
-                fmt::format("{} does not speak SNMP, and fence_netpdu does", agent.type),
-                "Switch SNMP on in the PDU, and write the user and \"secret_file\".");
+            work_.not_known(fmt::format("/pdus/{}/snmp", pdu.name),
+                            fmt::format("{} does not use SNMP, but fence_netpdu does", agent.type),
+                            "Enable SNMP on the PDU, and set the user and \"secret_file\".");
         } else if (agent.type != "fence_netpdu") {
             work_.means_less(item.id, fmt::format("{} becomes fence_netpdu", agent.type),
                              "Check \"snmp\", then test it: fence_netpdu -o status.");
@@ -267,9 +265,9 @@ public:
         if (victim == nullptr) {
             return work_.not_placed(
                 id,
-                level.has("target") ? "it is about no member of the cluster"
-                                    : "it means nodes by a pattern or an attribute, and a "
-                                      "topology names their outlets",
+                level.has("target") ? "its target is not a cluster member"
+                                    : "it selects nodes by pattern or attribute, but a topology "
+                                      "lists each node's outlets",
                 "Remove it when each node's \"power\" is complete: as long as a "
                 "node has levels, Pacemaker uses only the devices in them.");
         }
@@ -287,10 +285,10 @@ public:
             return;
         }
         if (bmc || outlets) {
-            return work_.not_placed(id,
-                                    "a topology tries a node's BMC with the index 1, and then one "
-                                    "level of all PDUs that feed it",
-                                    "Remove it together with its devices when you apply.");
+            return work_.not_placed(
+                id,
+                "a topology uses a node's BMC at level 1, followed by one level with all its PDUs",
+                "Remove it together with its devices when you apply.");
         }
         others(level, id, *victim);
     }
@@ -311,22 +309,21 @@ private:
         if (makes_some && index && *index <= last) {
             return work_.in_the_way(
                 id,
-                "twinsite makes a level of the same index for a node with several PDUs, or with a "
-                "BMC before them, and Pacemaker adds up levels of one index: then all devices of "
-                "both must succeed",
+                "twinsite creates a level with the same index for a node that has several PDUs or "
+                "a BMC, and Pacemaker merges such levels: all devices in both must then succeed",
                 fmt::format("Before you apply, remove it or give it an index above {}; it is then "
-                            "tried when the others do not answer.",
+                            "tried when the other levels fail.",
                             last_fencing_level));
         }
         if (makes_some) {
-            return work_.not_placed(id, "it is about devices that switch no outlets",
-                                    "Leave it: it is tried when the levels before it fail.");
+            return work_.not_placed(id, "its devices do not control outlets",
+                                    "Keep it: it is tried when the earlier levels fail.");
         }
         work_.not_placed(
             id,
-            "as long as a node has levels, Pacemaker uses only the devices in them, and "
-            "twinsite makes levels only for nodes with several PDUs, or with a BMC before them",
-            "Remove it, or add a level with the node's device of twinsite's.");
+            "as long as a node has levels, Pacemaker uses only the devices in them, and twinsite "
+            "creates levels only for nodes with several PDUs, or with a BMC and a PDU",
+            "Remove it, or add a level with twinsite's fence device for the node.");
     }
 };
 

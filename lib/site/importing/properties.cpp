@@ -47,7 +47,7 @@ void report_changes(Working& work, const Values& live) {
     }
     if (!changes.empty()) {
         work.means_less("cluster options", fmt::format("apply changes {}", join(changes, ", ")),
-                        "See that nothing else in the cluster needs the old values.");
+                        "Make sure that nothing else in the cluster needs the old values.");
     }
 }
 
@@ -62,30 +62,30 @@ struct Obstacle {
 
 constexpr std::array obstacles = std::to_array<Obstacle>({
     {"symmetric-cluster", "false", Severity::error,
-     "the cluster is opt-in (symmetric-cluster=false): twinsite's mirrors and fence devices would "
-     "start nowhere",
-     "Give other resources their -INFINITY where they must not run, then \"pcs property set "
-     "symmetric-cluster=true\", before you apply."},
-    {"stop-all-resources", "true", Severity::error, "it stops every resource, twinsite's too",
-     "\"pcs property set stop-all-resources=false\" before you apply."},
+     "the cluster is opt-in (symmetric-cluster=false): twinsite's mirrors and fence devices could "
+     "not start on any node",
+     "Before you apply, ban other resources from the nodes where they must not run, then run \"pcs "
+     "property set symmetric-cluster=true\"."},
+    {"stop-all-resources", "true", Severity::error, "it stops all resources, including twinsite's",
+     "Run \"pcs property set stop-all-resources=false\" before you apply."},
     {"enable-startup-probes", "false", Severity::error,
-     "nobody looks what runs already: a guest that does would be started a second time",
-     "\"pcs property set enable-startup-probes=true\" before you apply."},
+     "probes are disabled: a guest that is already running would be started a second time",
+     "Run \"pcs property set enable-startup-probes=true\" before you apply."},
     {"startup-fencing", "false", Severity::error,
-     "nodes that nobody has seen since the start count as off: what runs there may run twice",
-     "\"pcs property set startup-fencing=true\" before you apply."},
+     "nodes not seen since cluster startup are assumed to be off: their resources may run twice",
+     "Run \"pcs property set startup-fencing=true\" before you apply."},
     {"is-managed-default", "false", Severity::error,
-     "the cluster manages nothing that does not ask for it, twinsite's resources neither",
-     "\"pcs property unset is-managed-default\" before you apply."},
+     "resources are unmanaged by default, including twinsite's",
+     "Run \"pcs property unset is-managed-default\" before you apply."},
     {"stonith-action", "off", Severity::notice,
-     "a host that was fenced stays off until somebody switches it on",
-     "\"pcs property set stonith-action=reboot\", unless you want that."},
+     "a fenced host stays off until it is powered on manually",
+     "Run \"pcs property set stonith-action=reboot\", unless this is intended."},
     {"start-failure-is-fatal", "false", Severity::notice,
-     "a VM that cannot start is tried on the same host again before another one gets it",
-     "\"pcs property set start-failure-is-fatal=true\", unless you want that."},
+     "a VM that fails to start is retried on the same host before it moves to another",
+     "Run \"pcs property set start-failure-is-fatal=true\", unless this is intended."},
     {"shutdown-lock", "true", Severity::notice,
-     "what ran on a node that is shut down waits for that node, instead of going to another one",
-     "\"pcs property set shutdown-lock=false\", unless you want that."},
+     "resources wait for a node that was shut down instead of moving to another node",
+     "Run \"pcs property set shutdown-lock=false\", unless this is intended."},
 });
 
 bool means(const std::string& said, std::string_view value) {
@@ -137,12 +137,11 @@ void report_defaults(Working& work) {
             }
         }
         if (!shared.empty()) {
-            work.means_less(section,
-                            fmt::format("apply leaves them, and twinsite's resources will have {}, "
-                                        "too",
-                                        printable(join(shared, ", "), 200)),
-                            "Remove what twinsite's shall not have, or say otherwise on them "
-                            "after apply.");
+            work.means_less(
+                section,
+                fmt::format("apply keeps these defaults, so twinsite's resources will inherit {}",
+                            printable(join(shared, ", "), 200)),
+                "Remove unwanted defaults, or override them on twinsite's resources after apply.");
         }
     }
 }
@@ -164,10 +163,9 @@ void report_utilization(Working& work, const Values& live) {
     if (!names.empty()) {
         work.means_less(
             "placement-strategy",
-            fmt::format("VMs went only where their {} fitted; a topology counts their "
-                        "memory",
+            fmt::format("VMs were placed by their {} utilization; a topology uses memory",
                         printable(join(std::vector(names.begin(), names.end()), ", "), 200)),
-            "Set that utilization on twinsite's VMs after apply, which keeps it.");
+            "Set that utilization on twinsite's VMs after apply; later runs preserve it.");
     }
 }
 
@@ -178,8 +176,8 @@ void compare_properties(Working& work) {
     const Values live = work.properties(&change_by_rule);
     if (change_by_rule) {
         work.means_less("cluster options",
-                        "some hold under a rule only; they were not read, and apply leaves them",
-                        "See that none of them defeats what twinsite sets.");
+                        "some are rule-based; they were not imported, and apply keeps them",
+                        "Make sure that none of them overrides twinsite's settings.");
     }
     report_changes(work, live);
     report_obstacles(work, live);

@@ -113,11 +113,11 @@ private:
     }
 
     void refuse_clone(Item& item) {
-        const std::string why = "it is cloned, so that it runs on several nodes at once, and a VM "
-                                "of a topology runs on one";
+        const std::string why = "it is a clone that runs on several nodes at once, but a VM in a "
+                                "topology runs on only one";
         item.placed = true; // it has been spoken of
         work_.refused.emplace(item.id, why);
-        work_.not_placed(item.id, why, "It stays in the cluster as it is: apply leaves it alone.");
+        work_.not_placed(item.id, why, "It remains in the cluster; apply does not change it.");
     }
 
     void add(Item& item) {
@@ -131,8 +131,8 @@ private:
         for (const char* name : {"hv_memory", "memory", "host_memory", "cpu"}) {
             if (item.utilization.contains(name) && !number(item.utilization, name, 0)) {
                 work_.not_known(fmt::format("/vms/{}", vm.name),
-                                fmt::format("its utilization {} is no whole number", name),
-                                "Write memory_mib and cpus.");
+                                fmt::format("its utilization {} is not an integer", name),
+                                "Set memory_mib and cpus.");
             }
         }
         const auto said = item.meta.find("priority");
@@ -140,10 +140,9 @@ private:
             said == item.meta.end() ? 0 : score_of(said->second).value_or(0);
         vm.priority = std::clamp<std::int64_t>(priority, -1000, 1000);
         if (vm.priority != priority) {
-            work_.means_less(item.id,
-                             fmt::format("its priority {} becomes {}", priority, vm.priority),
-                             "Priorities go from -1000 to 1000: write them so that their order "
-                             "stays.");
+            work_.means_less(
+                item.id, fmt::format("its priority {} becomes {}", priority, vm.priority),
+                "Priorities range from -1000 to 1000; choose values that preserve the order.");
         }
         if (const auto seconds = number(item.parameters, "shutdown_timeout", 0)) {
             vm.shutdown_timeout = *seconds;
@@ -172,12 +171,13 @@ private:
             const std::string path = fmt::format("/vms/{}/luns", vm.name);
             if (!storage[i].empty()) {
                 work_.not_known(
-                    path, fmt::format("it is bound to {}, which no LUN was made of", storage[i]),
+                    path,
+                    fmt::format("it depends on {}, which was not imported as a LUN", storage[i]),
                     "Leave it out of the topology, or move its disks to a LUN first: twinsite "
-                    "would start it whether that storage is there or not.");
+                    "would start it even if that storage is unavailable.");
             } else if (vm.luns.empty()) {
-                work_.not_known(path, "nothing binds it to a LUN that was placed",
-                                "Name the LUNs that its disks are on.");
+                work_.not_known(path, "it is not associated with an imported LUN",
+                                "List the LUNs that hold its disks.");
             }
         }
     }
@@ -227,8 +227,8 @@ private:
         }
         if (together && work_.vms_behind(group).size() > 1) {
             work_.means_less(group,
-                             "it held its VMs on one node, one after the other; a topology holds "
-                             "them in one site, and each migrates by itself",
+                             "it kept its VMs on one node and started them in order; a topology "
+                             "keeps them in one site, and they migrate independently",
                              "Nothing to do.");
         }
     }
@@ -280,12 +280,13 @@ private:
             friends_[friend_of(vm)] = friend_of(others.front());
         }
         if (!work_.is_site_attribute(bond.by)) {
-            work_.means_less(bond.constraint,
-                             fmt::format("it asked for the same {}; a topology asks for the same "
-                                         "site (\"group\")",
-                                         place(bond)),
-                             "Nothing to do, unless they must share a host: then give both the "
-                             "same \"host\".");
+            work_.means_less(
+                bond.constraint,
+                fmt::format(
+                    "it required the same {}; a topology requires the same site (\"group\")",
+                    place(bond)),
+                "Nothing to do, unless they must share a host: then give both the "
+                "same \"host\".");
         }
     }
 
@@ -307,10 +308,10 @@ private:
                 start_after(vm, other);
                 if (bond.strict) {
                     work_.means_less(bond.constraint,
-                                     "it was mandatory; a topology's \"after\" orders only what "
-                                     "starts at the same time",
-                                     "Nothing to do, unless a VM must stop when the other does: "
-                                     "no topology says that.");
+                                     "it was mandatory; \"after\" in a topology orders only VMs "
+                                     "that start at the same time",
+                                     "Nothing to do, unless one VM must stop when the other does, "
+                                     "which a topology cannot express.");
                 }
             }
         }
@@ -322,15 +323,15 @@ private:
             use_lun(vm, lun);
         } else if (!uses_.contains({vm, lun})) {
             work_.means_less(bond.constraint,
-                             "it also starts VMs after LUNs that they are not bound to; a topology "
-                             "starts a VM after its own",
+                             "it also starts VMs after LUNs that they are not associated with; in "
+                             "a topology, a VM waits only for its own LUNs",
                              "If such a VM has a disk there, add the LUN to its \"luns\".");
             return;
         }
         if (bond.strict && !work_.topology.luns[lun].converged()) {
             work_.means_less(bond.constraint,
-                             "it stopped VMs whenever their LUN stopped or moved; a topology's VMs "
-                             "wait for their LUN and go on",
+                             "it stopped VMs whenever their LUN stopped or moved; in a topology, "
+                             "VMs wait for their LUN and then resume",
                              "Nothing to do.");
         }
     }
@@ -338,8 +339,8 @@ private:
     void same_node(const Bond& bond, std::size_t lun) {
         if (!work_.is_site_attribute(bond.by) && !work_.topology.luns[lun].converged()) {
             work_.means_less(bond.constraint,
-                             fmt::format("it held the VM on the very {} of its LUN; a topology "
-                                         "holds it in the LUN's site",
+                             fmt::format("it kept the VM on the same {} as its LUN; a topology "
+                                         "keeps it in the LUN's site",
                                          place(bond)),
                              "Nothing to do: the VM reaches its LUN over the target's address.");
         }

@@ -88,7 +88,7 @@ void await(ConfigTree& tree, const Step& step, const TimeLimit& limit) {
         return !count || trim(*count) == "0";
     });
     if (!ended) {
-        log::warning("{} was waited for in vain; the removal goes on", step.purpose);
+        log::warning("timed out waiting for {}; continuing with the removal", step.purpose);
     }
 }
 

@@ -43,7 +43,7 @@ Status check_portals(const Specification& wanted) {
         for (const Portal& other : wanted.portals) {
             if (takes(wide, other)) {
                 return fail(ErrorKind::invalid_config,
-                            fmt::format("portal {} is open on {} already: leave one of them out",
+                            fmt::format("portal {} overlaps with {}: remove one of them",
                                         other.text(), wide.text()));
             }
         }
@@ -58,8 +58,8 @@ Status check_initiators(const Specification& wanted) {
             if (lio::acl_name(one.name) == lio::acl_name(other.name) &&
                 (one.incoming != other.incoming || one.outgoing != other.outgoing)) {
                 return fail(ErrorKind::invalid_config,
-                            fmt::format("initiators {} and {} are one to LIO, but have different "
-                                        "credentials",
+                            fmt::format("LIO treats initiators {} and {} as the same name, but "
+                                        "they have different credentials",
                                         one.name, other.name));
             }
         }
@@ -96,10 +96,10 @@ Status check_possible(const Specification& wanted, const Backings& backings) {
         const bool block = backings.at(lun.number).kind == Backing::Kind::block;
         TRY(check_block_size(wanted, lun, backings.at(lun.number)));
         if (lun.read_only && !block && wanted.initiators.empty()) {
-            return fail(ErrorKind::invalid_config,
-                        fmt::format("LUN {}: a file can be exported read-only only to "
-                                    "allowed_initiators",
-                                    lun.number));
+            return fail(
+                ErrorKind::invalid_config,
+                fmt::format("LUN {}: exporting a file read-only requires allowed_initiators",
+                            lun.number));
         }
         const auto cache = wanted.lun_attributes.find("emulate_write_cache");
         if (block && cache != wanted.lun_attributes.end() && cache->second == "1") {
@@ -136,11 +136,11 @@ Error explained(Error error, const lio::Step& step = {}) {
     // What an errno means here, where its own text sends people the wrong way.
     const int number = error.error_number;
     if (number == EADDRNOTAVAIL) {
-        error.message += " (this node does not have it: start it first)";
+        error.message += " (start the address on this node first)";
     } else if (number == EROFS || number == EMEDIUMTYPE) {
         error.message += " (is its mirror promoted here?)";
     } else if (number == ENOSYS && lio::base_name(step.path) == "emulate_tpu") {
-        error.message += " (its device takes no discards: leave that out)";
+        error.message += " (the device does not support discard: unset this parameter)";
     }
     if (number == EROFS) {
         error.kind = ErrorKind::conflict; // a state of the device, not a lack of permission
@@ -162,12 +162,12 @@ Error with_listener(Error error, const lio::Step& step, ConfigTree& tree,
         for (const auto& [open, target] : others.value_or(lio::OpenPortals{})) {
             const auto other = parse_portals(open);
             if (other && (takes(other->front(), portal) || takes(portal, other->front()))) {
-                error.message += fmt::format(" (the target {} is open on {})", target, open);
+                error.message += fmt::format(" (target {} is listening on {})", target, open);
                 return error;
             }
         }
     }
-    error.message += " (does another program listen there? The kernel's log says more)";
+    error.message += " (is another program listening there? See the kernel log)";
     return error;
 }
 
@@ -218,8 +218,9 @@ void tell_lost_reservations(ConfigTree& tree, std::string_view iqn) {
     for (const lio::Backstore& store : inventory->backstores) {
         const auto text = tree.read(store.path + "/pr/res_pr_registered_i_pts");
         if (const unsigned count = text ? lio::count_registrations(*text) : 0; count > 0) {
-            log::warning("{}: {} registrations for persistent reservations are lost with this stop",
-                         lio::base_name(store.path), count);
+            log::warning(
+                "{}: stopping the target discards {} registrations for persistent reservations",
+                lio::base_name(store.path), count);
         }
     }
 }
@@ -231,9 +232,8 @@ Result<Exported> Lio::observe(const Specification& wanted) {
     case LioState::absent:
         return Exported{};
     case LioState::hidden:
-        return fail(ErrorKind::unreachable,
-                    "LIO is loaded, but configfs is not mounted on /sys/kernel/config: what it "
-                    "exports cannot be seen");
+        return fail(ErrorKind::unreachable, "LIO is loaded, but configfs is not mounted on "
+                                            "/sys/kernel/config: cannot list its targets");
     case LioState::ready:
         break;
     }
@@ -278,8 +278,10 @@ Status Lio::start(const Specification& wanted, const Progress& progress) {
     TRY(support_.prepare());
     const auto inventory = TRY(lio::take_target_inventory(tree_, wanted.iqn));
     if (const std::string sign = lio::foreign_sign(inventory); !sign.empty()) {
-        return fail(ErrorKind::conflict,
-                    fmt::format("another target of this name is there and not ours: {}", sign));
+        return fail(
+            ErrorKind::conflict,
+            fmt::format("a target with this name exists but is not managed by this agent: {}",
+                        sign));
     }
     if (auto cleared = clear(wanted.iqn, progress); !cleared) {
         return fail(cleared.error().in("left over from an earlier run"));
@@ -297,7 +299,7 @@ Status Lio::start(const Specification& wanted, const Progress& progress) {
     Error error = with_holder(explained(built.error(), failed), failed, inspector_);
     error = with_listener(std::move(error), failed, tree_, wanted);
     if (!undone) {
-        error.message += "; and undoing it failed: " + undone.error().message;
+        error.message += "; rollback also failed: " + undone.error().message;
     }
     return fail(std::move(error));
 }
@@ -332,10 +334,11 @@ Status Lio::stop(std::string_view iqn, const Progress& progress) {
     }
     const auto inventory = TRY(lio::take_target_inventory(tree_, iqn));
     if (const std::string sign = lio::foreign_sign(inventory); !sign.empty()) {
-        log::warning("the target {} is not ours and stays: {}", iqn, sign);
+        log::warning("leaving target {} in place because it is not managed by this agent: {}", iqn,
+                     sign);
         return {};
     }
-    progress("looking for persistent reservations");
+    progress("checking for persistent reservations");
     tell_lost_reservations(tree_, iqn);
     return clear(iqn, progress);
 }

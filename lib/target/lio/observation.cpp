@@ -68,7 +68,7 @@ public:
             }
         }
         for (const std::string& addition : additions(inventory)) {
-            found.faults.push_back("somebody added to the target: " + addition);
+            found.faults.push_back("unexpected addition to the target: " + addition);
         }
         if (!read_.status()) {
             return fail(read_.status().error());

@@ -261,7 +261,7 @@ public:
             folder(portal, fmt::format("portal {}", base_name(portal)));
         }
         if (group.enabled) {
-            write(group.path + "/enable", "0", "ending the sessions, when their I/O has ended");
+            write(group.path + "/enable", "0", "closing the sessions after their I/O completes");
         }
         steps_.push_back({Step::Verb::await_zero, sessions_, {}, "the end of the last session"});
         for (const AclFolder& acl : group.acls) {

@@ -206,7 +206,7 @@ Status SystemLioSupport::reveal() {
     }
     if (!is_there(lio_root)) {
         return fail(ErrorKind::unreachable,
-                    fmt::format("{} does not appear though LIO is loaded", lio_root));
+                    fmt::format("{} does not exist although LIO is loaded", lio_root));
     }
     return {};
 }

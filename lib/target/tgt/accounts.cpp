@@ -64,17 +64,17 @@ Status Accounts::provide(const Credentials& credentials) {
     const Made ours = made();
     const auto account = ours.find(credentials.user);
     if (account == ours.end()) {
-        log::warning("the CHAP account {} was not made by this agent and keeps its password: if "
-                     "that is not the configured one, initiators are refused",
+        log::warning("the CHAP account {} was not created by this agent and keeps its password: "
+                     "logins will fail if it differs from the configured one",
                      credentials.user);
         return {};
     }
     if (used && !account->second.empty() && account->second != fingerprint(credentials)) {
-        return fail(ErrorKind::conflict, "it has another password already, and tgt keeps one for "
-                                         "each name: take another name");
+        return fail(ErrorKind::conflict, "it already has a different password, and tgt allows one "
+                                         "per user name: use another name");
     }
     if (used) {
-        log::notice("another target uses the CHAP account {}: its password stays",
+        log::notice("another target uses the CHAP account {}: keeping its password",
                     credentials.user);
         return {};
     }
@@ -89,7 +89,8 @@ void Accounts::forget(const std::vector<std::string>& users) {
         const auto used = is_used(user);
         if (ours.contains(user) && used && !*used) {
             if (const auto removed = remove(user); !removed) {
-                log::warning("the CHAP account {} stays: {}", user, removed.error().message);
+                log::warning("cannot remove the CHAP account {}: {}", user,
+                             removed.error().message);
             }
         }
     }

@@ -45,7 +45,7 @@ Result<std::string> block_size(const Specification& wanted, const Lun& lun, cons
     if (direct && *size < backing.sector) {
         return fail(ErrorKind::conflict,
                     fmt::format("LUN {}: blocks of {} bytes need tgt_bstype=rdwr and "
-                                "tgt_bsoflags=sync: {} lies on sectors of {}",
+                                "tgt_bsoflags=sync: {} has a sector size of {}",
                                 lun.number, *size, lun.path, backing.sector));
     }
     return fmt::format("{}", *size);
@@ -153,7 +153,7 @@ void Builder::mark(const std::string& mark) {
                                  .operation = Operation::update,
                                  .lun = 0,
                                  .parameters = "scsi_sn=" + mark},
-                                "the target's mark");
+                                "the target's marker");
     if (!marked) {
         log::info("{}", marked.error().message);
     }
@@ -276,7 +276,7 @@ Status Builder::portals(const Specification& wanted) {
 Status Builder::access(const Specification& wanted) {
     const auto bind = [&](std::string_view rule) {
         return request({.operation = Operation::bind, .parameters = rule_text(rule)},
-                       fmt::format("access of {}", rule));
+                       fmt::format("access for {}", rule));
     };
     if (wanted.initiators.empty()) {
         return bind("ALL");
@@ -298,12 +298,12 @@ Status ignore_missing(const Result<std::string>& done, std::string_view what) {
 
 Status refuse_logins(TgtDaemon& daemon, const ListedTarget& target, const Progress& progress) {
     for (const std::string& rule : target.access) {
-        progress(fmt::format("access of {}", rule));
+        progress(fmt::format("access for {}", rule));
         const auto done = daemon.ask({.mode = Mode::target,
                                       .operation = Operation::unbind,
                                       .target = static_cast<std::int32_t>(target.id),
                                       .parameters = rule_text(rule)});
-        TRY(ignore_missing(done, "access of " + rule));
+        TRY(ignore_missing(done, "access for " + rule));
     }
     return {};
 }
@@ -318,7 +318,7 @@ std::vector<std::pair<std::uint64_t, std::uint32_t>> connections(TgtDaemon& daem
 
 void end_sessions(TgtDaemon& daemon, const TimeLimit& limit, const ListedTarget& target,
                   const Progress& progress) {
-    progress("ending the sessions");
+    progress("closing the sessions");
     for (const auto& [session, connection] : connections(daemon, target)) {
         static_cast<void>(daemon.ask({.mode = Mode::connection,
                                       .operation = Operation::remove,
@@ -328,7 +328,7 @@ void end_sessions(TgtDaemon& daemon, const TimeLimit& limit, const ListedTarget&
     }
     if (!poll_until(limit.clock, limit.deadline.within(limit.clock, connection_timeout),
                     connection_poll, [&] { return connections(daemon, target).empty(); })) {
-        log::warning("sessions of {} did not end by themselves: deleting it by force", target.name);
+        log::warning("sessions of {} did not close: deleting the target by force", target.name);
     }
 }
 
@@ -372,7 +372,7 @@ void forget_accounts(Accounts& accounts, const TimeLimit& limit, const ListedTar
     const auto lock =
         accounts.lock({limit.clock, limit.deadline.within(limit.clock, account_timeout)});
     if (!lock) {
-        log::warning("the accounts of {} stay: {}", target.name, lock.error().message);
+        log::warning("cannot remove the accounts of {}: {}", target.name, lock.error().message);
         return;
     }
     accounts.forget(users);
@@ -382,7 +382,7 @@ void forget_accounts(Accounts& accounts, const TimeLimit& limit, const ListedTar
 
 Status remove_lun(TgtDaemon& daemon, const TimeLimit& limit, std::string_view iqn,
                   std::uint64_t lun, const Progress& progress) {
-    const std::string what = fmt::format("LUN {}, when its I/O has ended", lun);
+    const std::string what = fmt::format("LUN {}, after its I/O completes", lun);
     progress(what);
     Status gone;
     poll_until(limit.clock, limit.deadline.before(last_look), delete_poll, [&] {
@@ -400,7 +400,7 @@ Status remove_target(TgtDaemon& daemon, Accounts& accounts, const TimeLimit& lim
                      const ListedTarget& target, const Progress& progress) {
     TRY(refuse_logins(daemon, target, progress));
     end_sessions(daemon, limit, target, progress);
-    progress("the target, when its I/O has ended");
+    progress("the target, after its I/O completes");
     TRY(delete_target(daemon, limit, target));
     forget_accounts(accounts, limit, target);
     return {};

@@ -215,7 +215,8 @@ std::string make_mark(const std::filesystem::path& folder, std::string_view iqn)
     const auto kept = make_state_folder(folder).and_then(
         [&] { return replace_file(folder / secret_file, secret, 0600); });
     if (!kept) {
-        log::info("tgt's answers cannot be told from what initiators say: {}",
+        log::info("cannot store the marker that separates tgt's output from text supplied by "
+                  "initiators: {}",
                   kept.error().message);
     }
     return mark_of(folder, iqn);

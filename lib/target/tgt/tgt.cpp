@@ -25,7 +25,8 @@ constexpr std::uint64_t highest_lun_by_tgt = 255;
 /// Its requests are lists: what stands behind a comma would be another parameter (usr/mgmt.c).
 Status check_texts(const Specification& wanted) {
     const auto refuse = [](std::string_view what) {
-        return fail(ErrorKind::invalid_config, fmt::format("tgt takes no comma in {}", what));
+        return fail(ErrorKind::invalid_config,
+                    fmt::format("tgt does not allow a comma in {}", what));
     };
     for (const Credentials& each : {wanted.incoming, wanted.outgoing}) {
         if (each.user.find(',') != std::string::npos) {
@@ -45,7 +46,7 @@ Status check_texts(const Specification& wanted) {
 
 std::string foreign_sign(const ListedTarget& target) {
     const std::int32_t ours = tgt::target_id(target.name);
-    return target.id == ours ? "" : fmt::format("its id is {}, ours would be {}", target.id, ours);
+    return target.id == ours ? "" : fmt::format("its id is {} instead of {}", target.id, ours);
 }
 
 ExportedLun exported(const ListedLun& listed, const Specification& wanted,
@@ -153,27 +154,27 @@ Status check_for_tgt(const Specification& wanted) {
         return fail(ErrorKind::invalid_config, fmt::format("tgt {}", what));
     };
     if (wanted.luns.front().number == 0) {
-        return refuse("keeps LUN 0 for its own controller: use 1 and above");
+        return refuse("reserves LUN 0 for its controller: use 1 and above");
     }
     if (wanted.luns.back().number > highest_lun_by_tgt) {
-        return refuse(fmt::format("announces LUN {} under another number: use 1 to {}",
+        return refuse(fmt::format("reports LUN {} under a different number: use 1 to {}",
                                   wanted.luns.back().number, highest_lun_by_tgt));
     }
     TRY(check_texts(wanted));
     for (const auto& [name, value] : wanted.lun_attributes) {
         if (name != "emulate_tpu" && name != "block_size") {
-            return refuse(fmt::format("has no switch {}", name));
+            return refuse(fmt::format("does not support {}", name));
         }
     }
     if (!wanted.alua_state.empty()) {
-        return refuse("has no alua_state");
+        return refuse("does not support alua_state");
     }
     if (wanted.iser) {
-        return refuse("is not used with iser here");
+        return refuse("cannot be used with iser by this agent");
     }
     if (std::any_of(wanted.initiators.begin(), wanted.initiators.end(),
                     [](const Initiator& one) { return !one.incoming.empty(); })) {
-        return refuse("has no CHAP credentials of single initiators");
+        return refuse("does not support per-initiator CHAP credentials");
     }
     return {};
 }
@@ -211,11 +212,13 @@ Status Tgt::start(const Specification& wanted, const Progress& progress) {
     const auto target =
         TRY(tgt::find_target(daemon_, wanted.iqn, tgt::mark_of(folder_, wanted.iqn)));
     if (const auto runs = daemon_.runs(); runs && !*runs) {
-        return fail(ErrorKind::unreachable, "tgtd does not run on this node: systemctl start tgt");
+        return fail(ErrorKind::unreachable,
+                    "tgtd is not running on this node: systemctl start tgt");
     }
     if (target && !foreign_sign(*target).empty()) {
         return fail(ErrorKind::conflict,
-                    "another target of this name is there and not ours: " + foreign_sign(*target));
+                    "a target with this name exists but is not managed by this agent: " +
+                        foreign_sign(*target));
     }
     if (auto cleared = stop(wanted.iqn, progress); !cleared) {
         return fail(cleared.error().in("left over from an earlier run"));
@@ -230,7 +233,7 @@ Status Tgt::start(const Specification& wanted, const Progress& progress) {
     }
     Error error = built.error();
     if (const auto undone = stop(wanted.iqn, progress); !undone) {
-        error.message += "; and undoing it failed: " + undone.error().message;
+        error.message += "; rollback also failed: " + undone.error().message;
     }
     return fail(std::move(error));
 }
@@ -254,7 +257,8 @@ Status Tgt::stop(std::string_view iqn, const Progress& progress) {
         return {};
     }
     if (const std::string sign = foreign_sign(*target); !sign.empty()) {
-        log::warning("the target {} is not ours and stays: {}", iqn, sign);
+        log::warning("leaving target {} in place because it is not managed by this agent: {}", iqn,
+                     sign);
         return {};
     }
     tgt::Accounts accounts(daemon_, folder_);

@@ -51,7 +51,7 @@ struct Meaning {
 /// Never invalid_config: that would keep the resource from every node for what one daemon refuses.
 constexpr std::array<Meaning, 25> meanings{{
     {ErrorKind::internal, "no error"},
-    {ErrorKind::internal, "tgt failed for a reason it does not tell"},
+    {ErrorKind::internal, "tgt reported an unknown error"},
     {ErrorKind::internal, "tgt is out of memory"},
     {ErrorKind::unreachable, "tgt's iSCSI driver is not ready"},
     {ErrorKind::not_found, "no such target"},
@@ -67,13 +67,13 @@ constexpr std::array<Meaning, 25> meanings{{
     {ErrorKind::conflict, "the account exists"},
     {ErrorKind::not_found, "no such account"},
     {ErrorKind::conflict, "too many accounts"},
-    {ErrorKind::internal, "tgt refuses the request as invalid"},
+    {ErrorKind::internal, "tgt rejected the request as invalid"},
     {ErrorKind::conflict, "the target has an outgoing account"},
     {ErrorKind::conflict, "the target is in use"},
     {ErrorKind::conflict, "the LUN is in use"},
     {ErrorKind::conflict, "tgt's driver is in use"},
-    {ErrorKind::internal, "tgt cannot do this"},
-    {ErrorKind::internal, "tgt does not know a parameter"},
+    {ErrorKind::internal, "tgt does not support this operation"},
+    {ErrorKind::internal, "tgt does not recognize a parameter"},
     {ErrorKind::conflict, "an initiator prevents the LUN's removal"},
 }};
 
@@ -106,19 +106,19 @@ std::string encode(const TgtRequest& request) {
 Result<Response> decode(std::string_view header) {
     ResponseLayout layout;
     if (header.size() != response_size) {
-        return fail(ErrorKind::protocol, "tgt's answer is cut short");
+        return fail(ErrorKind::protocol, "tgt's reply is truncated");
     }
     std::memcpy(&layout, header.data(), response_size);
     if (layout.length < response_size || layout.length - response_size > text_limit) {
         return fail(ErrorKind::protocol,
-                    fmt::format("tgt announces an answer of {} bytes", layout.length));
+                    fmt::format("tgt's reply has an invalid length of {} bytes", layout.length));
     }
     return Response{layout.error, layout.length - response_size};
 }
 
 Error error_of(std::uint32_t number) {
     if (number >= meanings.size()) {
-        return {ErrorKind::internal, fmt::format("tgt failed with its error {}", number)};
+        return {ErrorKind::internal, fmt::format("tgt failed with error {}", number)};
     }
     return {meanings[number].kind, std::string(meanings[number].text)};
 }
@@ -152,7 +152,7 @@ public:
         const auto* generic = reinterpret_cast<const sockaddr*>(&address);
         if (::connect(socket_.get(), generic, sizeof(address)) != 0) {
             const bool absent = errno == ENOENT || errno == ECONNREFUSED;
-            return absent ? Status(fail(ErrorKind::not_found, "tgtd does not run"))
+            return absent ? Status(fail(ErrorKind::not_found, "tgtd is not running"))
                           : Status(fail(error_from_errno(errno, text)));
         }
         return {};
@@ -178,7 +178,7 @@ public:
             const ssize_t got = ::recv(socket_.get(), buffer.data(),
                                        std::min(buffer.size(), size - bytes.size()), 0);
             if (got == 0) {
-                return fail(ErrorKind::protocol, "tgtd ended the connection in its answer");
+                return fail(ErrorKind::protocol, "tgtd closed the connection during its reply");
             }
             if (got < 0 && errno != EAGAIN && errno != EINTR) {
                 return fail(error_from_errno(errno, "tgtd's control socket"));
@@ -193,7 +193,7 @@ private:
         pollfd one{socket_.get(), events, 0};
         const auto left = deadline_.left(clock_).count();
         if (::poll(&one, 1, static_cast<int>(std::min<std::int64_t>(left, INT32_MAX))) == 0) {
-            return fail(ErrorKind::timeout, "tgtd does not answer");
+            return fail(ErrorKind::timeout, "tgtd is not responding");
         }
         return {};
     }

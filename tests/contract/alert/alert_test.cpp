@@ -116,7 +116,7 @@ TEST_F(AlertAgent, a_service_that_refuses_is_an_error_that_keeps_the_secret) {
     ChatService chat(500);
     const auto told = tell(killed, scratch.write("hook", chat.address(), 0600));
     EXPECT_EQ(told.exit_code, 1);
-    EXPECT_THAT(told.err, HasSubstr("nobody was told that \"VM rot failed"));
+    EXPECT_THAT(told.err, HasSubstr("failed to deliver the alert \"VM rot failed"));
     EXPECT_THAT(told.err, HasSubstr("500"));
     EXPECT_THAT(told.err, ::testing::Not(HasSubstr("secret")));
 }

@@ -203,7 +203,7 @@ TEST_F(ByHand, resource_sets_and_a_device_number_become_a_lun) {
     EXPECT_EQ(files["mirror"]["nodes"],
               Json({{"alpha", "/dev/vg0/files"}, {"gamma", "/dev/vg0/files"}}));
     EXPECT_EQ(files["address"]["nic"], "eth1");
-    EXPECT_THAT(findings["/luns/files/home"], HasSubstr("its VMs' home was taken"));
+    EXPECT_THAT(findings["/luns/files/home"], HasSubstr("using the home site of its VMs"));
 }
 
 TEST_F(ByHand, virtual_domains_become_vms) {
@@ -236,9 +236,9 @@ TEST_F(ByHand, outlets_come_from_fence_devices_and_secrets_stay_behind) {
 TEST_F(ByHand, whatever_has_no_place_is_listed_by_its_id) {
     EXPECT_EQ(run.exit_code, 1);
     const std::map<std::string, std::string> expected{
-        {"p_fs_iso", "has no Filesystem"},
-        {"ip_web", "belongs to no LUN"},
-        {"f_gamma", "at which address the BMC"},
+        {"p_fs_iso", "does not support Filesystem"},
+        {"ip_web", "does not belong to a LUN"},
+        {"f_gamma", "to a BMC address"},
         {"fl-gamma", "levels only for nodes with several PDUs"},
         {"cli-prefer-ldap", "left behind by a move"},
         {"l_ping", "node attribute \"pingd\""},
@@ -265,8 +265,8 @@ TEST_F(ByHand, what_is_said_otherwise_is_listed_too) {
     for (const char* where : {"ldap", "p_lu_mail", "l_mail", "c_vm_mail"}) {
         EXPECT_THAT(findings[where], HasSubstr("import-means-less: ")) << where;
     }
-    EXPECT_THAT(findings["l_mail"], HasSubstr("INFINITY becomes a soft preference"));
-    EXPECT_THAT(findings["c_vm_mail"], HasSubstr("the very node"));
+    EXPECT_THAT(findings["l_mail"], HasSubstr("INFINITY score becomes a soft preference"));
+    EXPECT_THAT(findings["c_vm_mail"], HasSubstr("the same node as its LUN"));
     EXPECT_THAT(findings["no-quorum-policy"], HasSubstr("it is stop"));
     EXPECT_EQ(topology["policy"]["isolation"], "keep-home");
 }
@@ -285,7 +285,7 @@ TEST_F(Import, without_sites_it_says_how_to_name_them) {
     const auto run = import_text(hand_written());
     EXPECT_EQ(run.exit_code, 1);
     EXPECT_THAT(run.err, HasSubstr("--site SITE=alpha"));
-    EXPECT_THAT(run.err, HasSubstr("the nodes stand in 0 sites"));
+    EXPECT_THAT(run.err, HasSubstr("the nodes are in 0 sites"));
 }
 
 TEST_F(Import, two_mirrors_that_are_held_together_are_two_luns) {
@@ -294,13 +294,13 @@ TEST_F(Import, two_mirrors_that_are_held_together_are_two_luns) {
                                          "with-rsc=\"c_drbd_files\" score=\"INFINITY\"/>\n"
                                          "<rsc_ticket"));
     EXPECT_EQ(run.exit_code, 1);
-    EXPECT_THAT(run.err, HasSubstr("both: it holds LUNs on one node"));
+    EXPECT_THAT(run.err, HasSubstr("both: it keeps LUNs on one node"));
     EXPECT_THAT(run.err, HasSubstr("2 LUN(s)"));
 }
 
 TEST_F(Import, one_cause_is_one_line_with_all_that_it_is_about) {
     const auto run = import_text(hand_written());
-    const std::string cause = "nothing says where it stands";
+    const std::string cause = "its site is unknown";
     EXPECT_THAT(run.err, HasSubstr("/nodes/alpha/site, /nodes/beta/site, /nodes/gamma/site, "
                                    "/nodes/delta/site: " +
                                    cause));
@@ -327,7 +327,7 @@ TEST_F(Import, files_that_drbd_includes_are_read) {
     const auto json = Json::parse(run.out, nullptr, false);
     EXPECT_EQ(json["topology"]["luns"]["mail"]["mirror"]["protocol"], "A") << run.err;
     EXPECT_EQ(json["topology"]["luns"]["mail"]["mirror"]["device"], "/dev/drbd1");
-    EXPECT_THAT(run.out, HasSubstr("elsewhere/*.res, which fits no file here"));
+    EXPECT_THAT(run.out, HasSubstr("elsewhere/*.res, which matches no file on this host"));
 }
 
 TEST_F(Import, a_broken_engine_file_is_named_with_its_line) {
@@ -343,7 +343,7 @@ TEST_F(Import, a_constraint_on_something_that_is_not_there) {
     const auto run = import_text(
         hand_written_with("rsc=\"files\" node=\"gamma\"", "rsc=\"gone\" node=\"gamma\""));
     EXPECT_EQ(run.exit_code, 1);
-    EXPECT_THAT(run.err, HasSubstr("l_fs: it refers to \"gone\", which the CIB does not have"));
+    EXPECT_THAT(run.err, HasSubstr("l_fs: it refers to \"gone\", which is not in the CIB"));
 }
 
 TEST_F(Import, two_mirrors_of_one_drbd_resource) {
@@ -393,17 +393,18 @@ TEST_F(Import, a_parameter_that_shall_be_set_again_is_one_of_the_agent) {
         const std::string metadata = run_agent(successor, "meta-data").out;
         for (const std::string& name : split(names, " ")) {
             const auto run = import_text(lun_with(type, name));
-            const bool set_again = run.err.find("does not carry " + name) != std::string::npos;
+            const bool set_again = run.err.find("does not store " + name) != std::string::npos;
             const bool exists = metadata.find("name=\"" + name + "\"") != std::string::npos;
             EXPECT_TRUE(exists || !set_again) << successor << " has no " << name;
-            EXPECT_TRUE(!exists || run.err.find("agent has no " + name) == std::string::npos)
+            EXPECT_TRUE(!exists ||
+                        run.err.find("agent does not support " + name) == std::string::npos)
                 << successor << " has " << name;
         }
     }
 }
 
 TEST_F(Import, a_compressed_file_is_named_as_one) {
-    EXPECT_THAT(import_text("BZh91AY").err, HasSubstr("it is compressed; unpack it first"));
+    EXPECT_THAT(import_text("BZh91AY").err, HasSubstr("the file is compressed; unpack it first"));
 }
 
 TEST_F(Import, a_gap_is_named_beside_others_of_its_object) {
@@ -411,7 +412,7 @@ TEST_F(Import, a_gap_is_named_beside_others_of_its_object) {
     const auto run = run_twinsite(
         {"import", "--cib", scratch.write("cib.xml", lun_with("fence_apc", "ip")).string()});
     EXPECT_THAT(run.err, HasSubstr("/pdus/pdu/site: \"site\" is missing"));
-    EXPECT_THAT(run.err, HasSubstr("does not speak SNMP"));
+    EXPECT_THAT(run.err, HasSubstr("does not use SNMP"));
 }
 
 TEST_F(Import, bad_usage_is_exit_2) {

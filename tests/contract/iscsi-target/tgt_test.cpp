@@ -179,7 +179,7 @@ TEST_F(Tgt, an_account_of_others_stays) {
                  "OCF_RESKEY_incoming_password_file=/tmp/pw; tgtadm --lld iscsi --op new --mode "
                  "account --user u --password geheim123456; act start; act stop;"
                  "tgtadm --op show --mode account");
-    EXPECT_THAT(out, HasSubstr("the CHAP account u was not made by this agent"));
+    EXPECT_THAT(out, HasSubstr("the CHAP account u was not created by this agent"));
     EXPECT_THAT(out, HasSubstr("start=0\nstop=0\nAccount list:\n    u\n"));
 }
 
@@ -210,8 +210,10 @@ TEST_F(Tgt, a_foreign_target_stays) {
         with_tgt("tgtadm --lld iscsi --op new --mode target --tid 1 --targetname $OCF_RESKEY_iqn;"
                  "act monitor; act start; act stop; shown");
     EXPECT_THAT(out, HasSubstr("monitor=7\nstart=1\nstop=0\nTarget 1: iqn.2026-11.example:red"));
-    EXPECT_THAT(out,
-                HasSubstr("ocf-exit-reason:another target of this name is there and not ours"));
+    EXPECT_THAT(
+        out,
+        HasSubstr(
+            "ocf-exit-reason:a target with this name exists but is not managed by this agent"));
 }
 
 TEST_F(Tgt, bad_settings_leave_nothing_half_built) {
@@ -219,7 +221,7 @@ TEST_F(Tgt, bad_settings_leave_nothing_half_built) {
                                      "OCF_RESKEY_luns=1=/tmp/none act start; "
                                      "OCF_RESKEY_portals=203.0.113.9:3299 act start; shown");
     EXPECT_THAT(out, HasSubstr("start=6\nstart=1\nstart=1\n"));
-    EXPECT_THAT(out, HasSubstr("tgt keeps LUN 0 for its own controller"));
+    EXPECT_THAT(out, HasSubstr("tgt reserves LUN 0 for its controller"));
     EXPECT_THAT(out, HasSubstr("/tmp/none: No such file"));
     EXPECT_THAT(out, HasSubstr("portal 203.0.113.9:3299"));
     EXPECT_THAT(out, Not(HasSubstr("Target ")));
@@ -233,8 +235,9 @@ TEST_F(Tgt, what_holds_an_action_up_is_told_in_time) {
         "kill -STOP $tgtd; act stop; kill -CONT $tgtd; export OCF_RESKEY_CRM_meta_timeout=20000;"
         "act stop");
     EXPECT_THAT(out, HasSubstr("stop=1\nstop=1\nstop=0\n"));
-    EXPECT_THAT(out, HasSubstr("ocf-exit-reason:another run of this agent is still at work"));
-    EXPECT_THAT(out, HasSubstr("ocf-exit-reason:tgtd does not answer"));
+    EXPECT_THAT(out,
+                HasSubstr("ocf-exit-reason:another operation on this target is still in progress"));
+    EXPECT_THAT(out, HasSubstr("ocf-exit-reason:tgtd is not responding"));
 }
 
 TEST_F(Tgt, one_image_is_not_exported_twice) {
@@ -243,7 +246,7 @@ TEST_F(Tgt, one_image_is_not_exported_twice) {
                                      "OCF_RESKEY_iqn=iqn.x:blue OCF_RESKEY_luns=1=/tmp/alias.img; "
                                      "act start; OCF_RESKEY_luns=1=/tmp/b.img act start");
     EXPECT_THAT(out, HasSubstr("start=1\nstart=0\nstart=1\nstart=0\n"));
-    EXPECT_THAT(out, HasSubstr("LUN 1 and 2 are one and the same: /tmp/alias.img"));
+    EXPECT_THAT(out, HasSubstr("LUN 1 and 2 use the same storage: /tmp/alias.img"));
     EXPECT_THAT(out, HasSubstr("LUN 1: /tmp/alias.img is exported by iqn.2026-11.example:red"));
 }
 

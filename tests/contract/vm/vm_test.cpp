@@ -91,10 +91,10 @@ INSTANTIATE_TEST_SUITE_P(
                      "parameter config: \"vm.xml\" is not an absolute path"},
         BadParameter{"hypervisor_no_uri",
                      {{"hypervisor", "qemu"}},
-                     "parameter hypervisor: \"qemu\" is no libvirt URI"},
+                     "parameter hypervisor: \"qemu\" is not a libvirt URI"},
         BadParameter{"shutdown_mode",
                      {{"shutdown_mode", "agent,kindly"}},
-                     "parameter shutdown_mode: \"kindly\" is none of agent, acpi, initctl, "
+                     "parameter shutdown_mode: \"kindly\" is not one of agent, acpi, initctl, "
                      "signal, paravirt"},
         BadParameter{"shutdown_reserve_negative",
                      {{"shutdown_reserve", "-1"}},
@@ -107,12 +107,10 @@ INSTANTIATE_TEST_SUITE_P(
                      "parameter force_stop: \"perhaps\" is neither true nor false"},
         BadParameter{"transport_with_a_command",
                      {{"migration_transport", "ssh;reboot"}},
-                     "parameter migration_transport: \"ssh;reboot\" has characters that do not "
-                     "belong there"},
+                     "parameter migration_transport: \"ssh;reboot\" contains invalid characters"},
         BadParameter{"migrateuri_with_a_blank",
                      {{"migrateuri", "tcp://%n 1"}},
-                     "parameter migrateuri: \"tcp://%n 1\" has characters that do not belong "
-                     "there"},
+                     "parameter migrateuri: \"tcp://%n 1\" contains invalid characters"},
         BadParameter{"migrateport",
                      {{"migrateport", "65536"}},
                      "parameter migrateport: 65536 is not between 0 and 65535"}),

@@ -145,7 +145,7 @@ TEST_F(Lio, takes_reservations_and_tells_that_a_stop_loses_them) {
     EXPECT_THAT(results_in(out), HasSubstr("start=0\nmonitor=0\nfailed:0\n"));
     EXPECT_THAT(out, HasSubstr("ocf-exit-reason:LUN 0 has 1 registration for persistent "
                                "reservations: a move would lose it\nmonitor=190\n"));
-    EXPECT_THAT(out, HasSubstr("reservations are lost with this stop\nstop=0\n"));
+    EXPECT_THAT(out, HasSubstr("registrations for persistent reservations\nstop=0\n"));
 }
 
 TEST_F(Lio, lets_in_whom_it_should_with_chap_both_ways) {
@@ -187,8 +187,7 @@ TEST_F(Lio, a_proof_that_libiscsi_cannot_read_is_told_and_is_no_failure) {
         "username_in ttt; set_to password_in andersrum1234; iscsiadm -m node -l | grep -o "
         "'successful'; iscsiadm -m node -u >/dev/null; set_to password_in falsch1234567;"
         "iscsiadm -m node -l | grep -o 'successful' || echo not fooled; act stop");
-    EXPECT_THAT(out,
-                HasSubstr("cannot log in with mutual CHAP where the target's user name is ttt"));
+    EXPECT_THAT(out, HasSubstr("cannot use mutual CHAP with the target user name ttt"));
     EXPECT_THAT(results_in(out), HasSubstr("start=0\nmonitor=0\n"));
     EXPECT_THAT(out, HasSubstr("successful\n"));
     EXPECT_THAT(out, HasSubstr("not fooled\n"));
@@ -355,7 +354,8 @@ TEST_F(Lio, a_stop_that_hangs_in_the_kernel_says_where_and_ends_in_time) {
         "[ $(($(date +%s) - s)) -le 8 ] && echo in time; act stop;"
         "dmsetup resume slow; sleep 3; export OCF_RESKEY_CRM_meta_timeout=30000; act stop; left;"
         "dmsetup remove slow && echo released");
-    EXPECT_THAT(out, HasSubstr("ocf-exit-reason:stop hangs in the kernel at: ending the sessions"));
+    EXPECT_THAT(
+        out, HasSubstr("ocf-exit-reason:stop is blocked in the kernel at: closing the sessions"));
     EXPECT_THAT(out, HasSubstr("stop=1\nin time\n"));
     EXPECT_THAT(out, HasSubstr("stop=0\nreleased\n"));
 }

@@ -13,7 +13,7 @@ TEST_F(Conflict, an_address_somebody_else_uses_is_not_taken) {
     const AgentRun start = a.agent("start", one_address);
     EXPECT_EQ(start.exit_code, 1);
     EXPECT_EQ(start.reason,
-              "10.11.0.101 is in use by " + b.mac() + " on eth0's network: not taken");
+              "10.11.0.101 is in use by " + b.mac() + " on eth0's network: not added");
     EXPECT_FALSE(a.has("10.11.0.101/24"));
     EXPECT_EQ(a.agent("monitor", one_address).exit_code, 7);
 }
@@ -23,7 +23,7 @@ TEST_F(Conflict, an_ipv6_address_somebody_else_uses_is_not_taken) {
     const AgentRun start = a.agent("start", two_families);
     EXPECT_EQ(start.exit_code, 1);
     EXPECT_EQ(start.reason,
-              "fd00:11::101 is in use by " + b.mac() + " on eth0's network: not taken");
+              "fd00:11::101 is in use by " + b.mac() + " on eth0's network: not added");
     EXPECT_FALSE(a.has("10.11.0.101/24")) << "all or nothing";
     EXPECT_FALSE(a.has("fd00:11::101/64"));
 }
@@ -41,7 +41,7 @@ TEST_F(Conflict, the_kernel_asks_when_the_agent_was_told_not_to) {
     ASSERT_EQ(a.agent("start", unasked).exit_code, 0);
     const AgentRun second = b.agent("start", unasked);
     EXPECT_EQ(second.exit_code, 1);
-    EXPECT_NE(second.reason.find("in use by another machine"), std::string::npos) << second.reason;
+    EXPECT_NE(second.reason.find("in use by another host"), std::string::npos) << second.reason;
     EXPECT_FALSE(b.has("fd00:11::101/64"));
     EXPECT_EQ(a.agent("monitor", unasked).exit_code, 0);
 }
@@ -114,7 +114,8 @@ TEST_F(Conflict, a_node_that_hung_gives_the_address_up_when_somebody_else_has_it
     EXPECT_TRUE(soon([&] { return !a.has("10.11.0.101/24") && !a.has("fd00:11::101/64"); }));
     const AgentRun monitor = a.agent("monitor", two_families);
     EXPECT_EQ(monitor.exit_code, 7);
-    EXPECT_NE(monitor.reason.find("after this node was frozen: given up"), std::string::npos)
+    EXPECT_NE(monitor.reason.find("while this node was frozen: address released"),
+              std::string::npos)
         << monitor.reason;
     EXPECT_EQ(b.agent("monitor", two_families).exit_code, 0);
     EXPECT_EQ(client.neighbour("10.11.0.101").empty() ? b.mac() : client.neighbour("10.11.0.101"),

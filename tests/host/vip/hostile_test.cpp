@@ -37,8 +37,9 @@ TEST_F(Odd, a_port_of_a_bridge_takes_no_address) {
     b.must("ip address add 10.11.0.101/24 dev eth0");
     const AgentRun start = a.agent("start", one_address);
     EXPECT_EQ(start.exit_code, 1);
-    EXPECT_EQ(start.reason,
-              "interface eth0 is a port of br0, which takes every packet: put the address on br0");
+    EXPECT_EQ(
+        start.reason,
+        "interface eth0 is a port of br0, which receives all its traffic: put the address on br0");
     EXPECT_FALSE(a.has("10.11.0.101/24"));
 }
 

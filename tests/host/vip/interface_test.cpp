@@ -70,8 +70,9 @@ TEST_F(InterfaceUnder, other_than_the_one_that_has_the_address_is_refused) {
            "ip address add 10.11.0.101/32 dev other0");
     const AgentRun start = a.agent("start", one_address);
     EXPECT_EQ(start.exit_code, 1);
-    EXPECT_EQ(start.reason, "10.11.0.101 is on interface other0 already and not by this resource: "
-                            "remove it there");
+    EXPECT_EQ(
+        start.reason,
+        "10.11.0.101 is on interface other0 but is not managed by this resource: remove it first");
     EXPECT_EQ(a.agent("monitor", with(one_address, {{"CRM_meta_interval", "0"}})).exit_code, 7);
     const AgentRun monitor = a.agent("monitor", one_address);
     EXPECT_EQ(monitor.exit_code, 1);

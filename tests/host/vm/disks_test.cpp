@@ -101,7 +101,7 @@ TEST_F(StorageLoss, of_one_host_moves_its_guest_to_another) {
         },
         Milliseconds(120000)))
         << seen.exit_code << seen.err;
-    EXPECT_NE(seen.reason.find("open on others"), std::string::npos) << seen.reason;
+    EXPECT_NE(seen.reason.find("other hosts can reach it"), std::string::npos) << seen.reason;
     expect("a", "stop", 0);
     expect("a", "monitor", 7);
     EXPECT_EQ(agent("a", "start").exit_code, 1);

@@ -93,13 +93,13 @@ TEST_F(VmLinuxGuest, answers_through_its_agent_and_is_shut_down_by_it) {
     parameters["guest_check"] = "/bin/sleep 1";
     expect("a", "monitor", 0);
     parameters["guest_check"] = "/bin/false";
-    expect_failure(1, "/bin/false in the guest ended with 1");
+    expect_failure(1, "/bin/false in the guest exited with status 1");
     // No answer has to last before the guest is ended for it.
     parameters["guest_check"] = "/no/such/check";
     expect_failure(190, "guest_check");
     parameters["guest_check"] = "/bin/sleep 60";
     timeout = Milliseconds(8000);
-    expect_failure(190, "did not end in time");
+    expect_failure(190, "timed out");
     EXPECT_LT(took, timeout);
     timeout = Milliseconds(60000);
     expect("a", "stop", 0);
@@ -113,7 +113,7 @@ TEST_F(VmLinuxGuest, is_shut_down_by_its_power_button_when_its_agent_hangs) {
     in_guest("kill -STOP $(pidof qemu-ga)");
     check_level = 10;
     EXPECT_TRUE(eventually([&] { return agent("a", "monitor").exit_code == 190; }));
-    expect_failure(190, "the guest does not answer");
+    expect_failure(190, "the guest is not responding");
     check_level = 0;
     expect("a", "monitor", 0);
     expect("a", "stop", 0);
@@ -123,7 +123,7 @@ TEST_F(VmLinuxGuest, is_shut_down_by_its_power_button_when_its_agent_hangs) {
 TEST_F(VmLinuxGuest, asleep_is_degraded_and_woken_for_a_stop) {
     EXPECT_EQ(virsh("a", {"dompmsuspend", "rot", "mem"}).find("error"), std::string::npos);
     expect_state("pmsuspended");
-    expect_failure(190, "put itself to sleep");
+    expect_failure(190, "suspended itself");
     expect("a", "stop", 0);
     EXPECT_TRUE(said("asked by")) << serial();
 }
@@ -154,11 +154,10 @@ TEST_F(VmLinuxGuest, whose_post_copy_migration_breaks_is_a_failure_on_both_ends)
     const std::string aborted = virsh("a", {"domjobabort", "--postcopy", "rot"});
     const AgentRun broken = migration.get();
     EXPECT_EQ(broken.exit_code, 1) << aborted << broken.err;
-    EXPECT_NE(broken.reason.find("a post-copy migration broke"), std::string::npos)
-        << broken.reason;
+    EXPECT_NE(broken.reason.find("post-copy migration failed"), std::string::npos) << broken.reason;
     const AgentRun source = agent("a", "monitor");
     EXPECT_EQ(source.exit_code, 1) << source.err;
-    EXPECT_NE(source.reason.find("a post-copy migration broke"), std::string::npos)
+    EXPECT_NE(source.reason.find("post-copy migration failed"), std::string::npos)
         << source.reason << virsh("a", {"domstate", "--reason", "rot"});
     // The target learns of it when what is still on the slow wire has arrived; or never, when a
     // virtual CPU waits for a page and holds the lock that qemu 7.2 needs to answer libvirt.

@@ -60,7 +60,7 @@ TEST_F(VmMigrationOptions, memory_through_tls) {
     parameters["migration_tls"] = "true";
     const AgentRun without = agent("a", "migrate_to");
     EXPECT_EQ(without.exit_code, 1) << "there is no certificate yet";
-    EXPECT_NE(without.reason.find("the guest stayed and runs here"), std::string::npos)
+    EXPECT_NE(without.reason.find("the guest is still running here"), std::string::npos)
         << without.reason;
     EXPECT_TRUE(is_writing("a"));
     make_certificates();

@@ -47,7 +47,7 @@ TEST_F(VmMigrationPreflight, a_disk_is_not_visible_there) {
     on("a", {"truncate", "-s", "1M", "/run/second"}); // a file system of its own on each host
     start_with("<disk type='file' device='disk'><driver name='qemu' type='raw' cache='none'/>"
                "<source file='/run/second'/><target dev='vdb' bus='virtio'/></disk>");
-    expect_refused("the guest stayed and runs here");
+    expect_refused("the guest is still running here");
     EXPECT_EQ(virsh("b", {"list", "--all", "--name"}), "");
 }
 

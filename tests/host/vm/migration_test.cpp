@@ -41,11 +41,11 @@ TEST_F(VmMigration, under_way_is_told_apart_on_both_ends) {
     // It counts here, or stands still while its last pages are on the wire.
     const AgentRun leaving = agent("a", "monitor");
     EXPECT_TRUE(leaving.exit_code == 0 ||
-                leaving.reason == "a live migration to another node has not ended")
+                leaving.reason == "a live migration to another node has not finished")
         << leaving.err;
     const AgentRun arriving = agent("b", "monitor");
     EXPECT_EQ(arriving.exit_code, 1) << arriving.err;
-    EXPECT_NE(arriving.reason.find("a live migration to this node has not ended"),
+    EXPECT_NE(arriving.reason.find("a live migration to this node has not finished"),
               std::string::npos)
         << arriving.reason << virsh("b", {"domstate", "--reason", "rot"});
     unlimit_wire();
@@ -80,11 +80,11 @@ TEST_F(VmMigration, whose_last_answer_is_lost_does_not_run_twice) {
         << virsh("b", {"domstate", "--reason", "rot"});
     const AgentRun lost = migration.get();
     EXPECT_EQ(lost.exit_code, 1) << lost.err;
-    EXPECT_NE(lost.reason.find("the guest stayed and runs here"), std::string::npos) << lost.err;
+    EXPECT_NE(lost.reason.find("the guest is still running here"), std::string::npos) << lost.err;
     EXPECT_TRUE(is_writing("a"));
     const AgentRun left = agent("b", "monitor");
     EXPECT_EQ(left.exit_code, 1);
-    EXPECT_NE(left.reason.find("nobody confirmed"), std::string::npos) << left.reason;
+    EXPECT_NE(left.reason.find("never confirmed"), std::string::npos) << left.reason;
     EXPECT_EQ(virsh("b", {"domstate", "--reason", "rot"}), "paused (user)");
     firewall("-D");
     unlimit_wire();
@@ -105,7 +105,7 @@ TEST_F(VmMigration, a_target_whose_daemon_is_dead_is_refused_and_nothing_moves) 
     kill_daemon("b");
     const AgentRun refused = agent("a", "migrate_to");
     EXPECT_EQ(refused.exit_code, 1);
-    EXPECT_NE(refused.reason.find("b cannot take the guest"), std::string::npos) << refused.reason;
+    EXPECT_NE(refused.reason.find("b cannot host the guest"), std::string::npos) << refused.reason;
     EXPECT_TRUE(is_writing("a"));
 }
 
@@ -123,7 +123,7 @@ TEST_F(VmMigration, one_that_does_not_end_is_aborted_and_the_guest_stays) {
     once_memory_arrives("kill -STOP $(pgrep -f guest=ro[t] | tail -n 1)");
     const AgentRun aborted = agent("a", "migrate_to");
     EXPECT_EQ(aborted.exit_code, 1) << aborted.err;
-    EXPECT_NE(aborted.reason.find("the guest stayed and runs here"), std::string::npos)
+    EXPECT_NE(aborted.reason.find("the guest is still running here"), std::string::npos)
         << aborted.err;
     on("b", {"sh", "-c", "kill -CONT $(pgrep -f guest=ro[t])"});
     expect("b", "stop", 0);
@@ -136,7 +136,7 @@ TEST_F(VmMigration, cut_in_the_middle_leaves_exactly_one_guest) {
     once_memory_arrives("ip link set eth0 down");
     const AgentRun cut = agent("a", "migrate_to");
     EXPECT_EQ(cut.exit_code, 1) << cut.err;
-    EXPECT_NE(cut.reason.find("the guest stayed and runs here"), std::string::npos) << cut.err;
+    EXPECT_NE(cut.reason.find("the guest is still running here"), std::string::npos) << cut.err;
     EXPECT_TRUE(is_writing("a"));
     on("b", {"ip", "link", "set", "eth0", "up"});
     expect("b", "stop", 0);
@@ -159,7 +159,7 @@ TEST_F(VmMigration, cut_while_its_last_pages_are_on_the_wire_goes_on_at_its_sour
     EXPECT_TRUE(on("b", {"ip", "link", "set", "eth0", "down"}).ok());
     const AgentRun cut = migration.get();
     EXPECT_EQ(cut.exit_code, 1) << cut.err;
-    EXPECT_NE(cut.reason.find("the guest stayed and runs here"), std::string::npos) << cut.err;
+    EXPECT_NE(cut.reason.find("the guest is still running here"), std::string::npos) << cut.err;
     EXPECT_TRUE(is_writing("a"));
     timeout = Milliseconds(30000);
     expect("a", "monitor", 0);

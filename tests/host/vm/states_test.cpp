@@ -44,7 +44,7 @@ TEST_F(VmStates, a_life_from_start_to_stop_is_idempotent) {
 
 TEST_F(VmStates, a_start_waits_for_its_storage) {
     parameters["storage_wait"] = "3";
-    EXPECT_NE(agent("a", "start").reason.find("its storage is not there"), std::string::npos);
+    EXPECT_NE(agent("a", "start").reason.find("storage is unavailable"), std::string::npos);
     parameters["storage_wait"] = "60";
     timeout = Milliseconds(60000);
     const auto late = run({"sh", "-c",
@@ -123,7 +123,7 @@ TEST_F(VmStates, a_guest_frozen_from_outside_is_a_failure) {
     send("a", "STOP", guest_pid("a"));
     const AgentRun frozen = agent("a", "monitor");
     EXPECT_EQ(frozen.exit_code, 1);
-    EXPECT_NE(frozen.reason.find("stands still"), std::string::npos) << frozen.reason;
+    EXPECT_NE(frozen.reason.find("was stopped by a signal"), std::string::npos) << frozen.reason;
     expect("a", "stop", 0);
     expect("a", "monitor", 7);
 }
@@ -146,7 +146,7 @@ TEST_F(VmStates, a_killed_daemon_does_not_hide_the_guest) {
     kill_daemon("a");
     const AgentRun run = agent("a", "monitor");
     EXPECT_EQ(run.exit_code, 190) << run.err;
-    EXPECT_NE(run.reason.find("its process"), std::string::npos) << run.reason;
+    EXPECT_NE(run.reason.find("guest process"), std::string::npos) << run.reason;
     start_daemon("a");
     expect("a", "monitor", 0);
     EXPECT_TRUE(is_writing("a"));
@@ -271,7 +271,7 @@ TEST_F(VmStates, level_10_tells_that_the_guest_agent_does_not_run) {
                  "OCF_RESKEY_CRM_meta_interval=10000", "OCF_RESKEY_config=/etc/twinsite/vm/rot.xml",
                  agent_program("vm").string(), "monitor"});
     EXPECT_EQ(level10.exit_code, 190) << level10.err;
-    EXPECT_NE(level10.err.find("its guest agent does not run"), std::string::npos) << level10.err;
+    EXPECT_NE(level10.err.find("the guest agent is not running"), std::string::npos) << level10.err;
 }
 
 } // namespace

@@ -21,7 +21,7 @@ TEST(AlertDelivery, a_mail_has_the_sentence_in_its_subject_and_no_header_of_some
                 ::testing::ElementsAre("/usr/sbin/sendmail", "-i", "--", "ops@example.com"));
     EXPECT_THAT(command.input, HasSubstr("\nSubject: [metro] VM rot failed on rz1-a (monitor): "));
     EXPECT_THAT(command.input, Not(HasSubstr("\nBcc")));
-    EXPECT_THAT(command.input, HasSubstr("\n\n03:12:05, told by rz1-b.\n"));
+    EXPECT_THAT(command.input, HasSubstr("\n\n03:12:05, reported by rz1-b.\n"));
 }
 
 TEST(AlertDelivery, the_address_of_a_webhook_is_a_secret) {
@@ -42,7 +42,7 @@ TEST(AlertDelivery, what_is_no_recipient_is_said) {
          {"", "ops", "-f@example.com", "a@b c", "a@b,c@d", "@example.com"}) {
         const auto command = delivery(message, recipient);
         ASSERT_FALSE(command) << recipient;
-        EXPECT_THAT(command.error().message, HasSubstr("neither a mail address nor a file"));
+        EXPECT_THAT(command.error().message, HasSubstr("neither an email address nor a file"));
     }
 }
 

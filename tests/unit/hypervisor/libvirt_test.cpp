@@ -127,10 +127,10 @@ TEST_F(LibvirtAdapter, another_definition_in_the_way_is_named) {
                            "vm_test", soon());
         return created ? "" : created.error().message;
     };
-    EXPECT_EQ(refused("test", rot.uuid), "libvirt has another definition with its name: \"virsh "
-                                         "undefine test\" takes it away");
-    EXPECT_EQ(refused("new", uuid), "libvirt has another definition with its UUID: \"virsh "
-                                    "undefine test\" takes it away");
+    EXPECT_EQ(refused("test", rot.uuid), "libvirt has another definition with the same name: "
+                                         "remove it with \"virsh undefine test\"");
+    EXPECT_EQ(refused("new", uuid), "libvirt has another definition with the same UUID: remove it "
+                                    "with \"virsh undefine test\"");
 }
 
 TEST_F(LibvirtAdapter, drops_what_libvirt_saved_of_a_definition) {
@@ -213,7 +213,7 @@ TEST_F(LibvirtAdapter, a_guest_on_another_host_is_gone_only_when_its_daemon_says
 TEST_F(LibvirtAdapter, bad_xml_is_refused_with_libvirts_reason) {
     const auto created = libvirt.create("<domain type='test'/>", "vm_rot", soon());
     ASSERT_FALSE(created);
-    EXPECT_EQ(created.error().message.find("libvirt does not start it: "), 0U);
+    EXPECT_EQ(created.error().message.find("libvirt failed to start it: "), 0U);
 }
 
 TEST_F(LibvirtAdapter, a_missing_daemon_is_unreachable) {
@@ -223,8 +223,8 @@ TEST_F(LibvirtAdapter, a_missing_daemon_is_unreachable) {
 
 TEST(LibvirtMessages, tell_what_may_pass) {
     for (const char* message :
-         {"libvirt does not start it: qemu: Failed to get shared \"write\" lock Is another process "
-          "using the image [/d]?",
+         {"libvirt failed to start it: qemu: Failed to get shared \"write\" lock Is another "
+          "process using the image [/d]?",
           "resource busy: Lockspace resource '/srv/leases/rot' is locked",
           "error from service: GDBus.Error:org.freedesktop.machine1.MachineExists: Machine "
           "'qemu-5-rot' already exists",

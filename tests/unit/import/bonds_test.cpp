@@ -61,7 +61,7 @@ TEST(Order, adds_no_lun_to_a_vm_that_a_colocation_binds) {
     EXPECT_THAT(vm_named(imported, "v1")->luns, ElementsAre("r0"));
     EXPECT_THAT(vm_named(imported, "v2")->luns, ElementsAre("r1"));
     EXPECT_THAT(vm_named(imported, "v2")->after, IsEmpty());
-    EXPECT_THAT(findings_about(imported, "os"), HasSubstr("not bound to"));
+    EXPECT_THAT(findings_about(imported, "os"), HasSubstr("not associated with"));
 }
 
 TEST(Order, of_vms_that_was_mandatory_says_less) {
@@ -80,7 +80,8 @@ TEST(Order, that_only_keeps_two_from_starting_at_once_has_no_place) {
     cluster.constraints = {order("turns", "v1", "v2", {{"kind", "Serialize"}})};
     const Imported imported = cluster.import();
     EXPECT_THAT(vm_named(imported, "v2")->after, IsEmpty());
-    EXPECT_THAT(findings_about(imported, "turns"), HasSubstr("not-placed: it lets two resources"));
+    EXPECT_THAT(findings_about(imported, "turns"),
+                HasSubstr("not-placed: it serializes the start of two resources"));
 }
 
 TEST(Constraint, on_a_tag_or_a_template_is_about_those_that_it_stands_for) {
@@ -112,8 +113,7 @@ TEST(Constraint, on_something_that_is_not_there_has_no_effect) {
                            location("l", "gone", "a", "1")};
     const Imported imported = cluster.import();
     for (const char* id : {"c", "o", "l"}) {
-        EXPECT_THAT(findings_about(imported, id),
-                    HasSubstr("\"gone\", which the CIB does not have"));
+        EXPECT_THAT(findings_about(imported, id), HasSubstr("\"gone\", which is not in the CIB"));
     }
 }
 
@@ -126,7 +126,7 @@ TEST(Constraint, between_huge_sets_is_left_to_the_admin) {
     Xml other = one;
     other.set("id", "s2");
     cluster.constraints = {{"rsc_order", {{"id", "o"}}, {one, other}}};
-    EXPECT_THAT(findings_about(cluster.import(), "o"), HasSubstr("more resources than"));
+    EXPECT_THAT(findings_about(cluster.import(), "o"), HasSubstr("too many resources"));
 }
 
 TEST(Order, that_any_of_several_satisfies_makes_no_lun_a_vm_s) {
@@ -154,7 +154,7 @@ TEST(Colocation, with_a_copy_that_is_not_promoted_binds_no_vm) {
         cluster.constraints[0].set("with-rsc-role", role);
         const Imported imported = cluster.import();
         EXPECT_THAT(vm_named(imported, "v1")->luns, IsEmpty()) << role;
-        EXPECT_THAT(findings_about(imported, "beside"), HasSubstr("not promoted")) << role;
+        EXPECT_THAT(findings_about(imported, "beside"), HasSubstr("unpromoted")) << role;
     }
 }
 
@@ -164,7 +164,7 @@ TEST(Colocation, of_a_time_is_none) {
     cluster.constraints[0].add({"lifetime", {{"id", "x"}}, {}});
     const Imported imported = cluster.import();
     EXPECT_THAT(vm_named(imported, "v1")->luns, IsEmpty());
-    EXPECT_THAT(findings_about(imported, "once"), HasSubstr("for a time only"));
+    EXPECT_THAT(findings_about(imported, "once"), HasSubstr("only for a limited time"));
 }
 
 TEST(Vm, that_needs_other_storage_by_way_of_others_is_said_so) {
@@ -180,9 +180,10 @@ TEST(Vm, that_needs_other_storage_by_way_of_others_is_said_so) {
     const Imported imported = cluster.import();
     for (const char* vm : {"v1", "v2"}) {
         EXPECT_THAT(findings_about(imported, std::string("/vms/") + vm + "/luns"),
-                    HasSubstr("bound to fs, which no LUN was made of"));
+                    HasSubstr("depends on fs, which was not imported as a LUN"));
     }
-    EXPECT_THAT(findings_about(imported, "/vms/v3/luns"), HasSubstr("nothing binds it"));
+    EXPECT_THAT(findings_about(imported, "/vms/v3/luns"),
+                HasSubstr("not associated with an imported LUN"));
 }
 
 } // namespace

@@ -132,7 +132,7 @@ TEST(CorosyncFile, may_lack_the_number_that_a_node_got_from_its_address) {
     node.set("id", "3232235777");
     const auto imported = import_cib(cib, {});
     ASSERT_TRUE(imported);
-    EXPECT_THAT(findings_about(*imported, "a"), HasSubstr("it gets another one"));
+    EXPECT_THAT(findings_about(*imported, "a"), HasSubstr("it gets a new one"));
     EXPECT_THAT(findings_about(*imported, "b"), IsEmpty());
 }
 
@@ -163,8 +163,10 @@ TEST(CorosyncFile, of_corosync_1_lists_members_without_names) {
     const std::string both = "a: 192.168.122.101 10.0.0.1\nb: 192.168.122.102 10.0.0.2\n";
     EXPECT_EQ(addresses(one + two, "1702537408", "1719314624"), both);
     EXPECT_EQ(addresses(two + one, "1084783205", "1084783206"), both) << "with another byte first";
-    EXPECT_THAT(addresses(one, "1", "2"),
-                HasSubstr("does not say which of 192.168.122.102, 192.168.122.101 it has"));
+    EXPECT_THAT(
+        addresses(one, "1", "2"),
+        HasSubstr(
+            "does not specify which of 192.168.122.102, 192.168.122.101 belongs to this node"));
 }
 
 TEST(CorosyncFile, may_name_no_members_but_their_network) {

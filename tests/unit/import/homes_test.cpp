@@ -41,14 +41,14 @@ TEST(Home, is_where_the_most_is_drawn_and_the_second_choice_is_said) {
         one_vm({location("l1", "v1", "a1", "200"), location("l2", "v1", "b1", "100")}).import();
     EXPECT_EQ(vm_named(imported, "v1")->home, "s1");
     EXPECT_THAT(findings_about(imported, "l1"), IsEmpty());
-    EXPECT_THAT(findings_about(imported, "l2"), HasSubstr("second choice"));
+    EXPECT_THAT(findings_about(imported, "l2"), HasSubstr("second-choice"));
 }
 
 TEST(Home, is_not_guessed_between_two_that_draw_alike) {
     const Imported imported =
         one_vm({location("l1", "v1", "a1", "100"), location("l2", "v1", "b1", "100")}).import();
     EXPECT_EQ(vm_named(imported, "v1")->home, "");
-    EXPECT_THAT(findings_about(imported, "l1"), HasSubstr("both sites alike"));
+    EXPECT_THAT(findings_about(imported, "l1"), HasSubstr("both sites equally"));
 }
 
 TEST(Home, follows_from_rules_as_pacemaker_evaluates_them) {
@@ -70,8 +70,9 @@ TEST(Home, follows_from_rules_as_pacemaker_evaluates_them) {
 TEST(Home, is_not_read_from_rules_that_change_with_the_cluster) {
     const std::vector<std::pair<Xml, std::string>> cases{
         {ruled("100", {expression("pingd", "gt", "0")}), "node attribute \"pingd\""},
-        {ruled("100", {expression("site", "eq", "nowhere")}), "fits no node"},
-        {ruled("100", {{"date_expression", {{"id", "d"}, {"operation", "gt"}}, {}}}), "of a form"}};
+        {ruled("100", {expression("site", "eq", "nowhere")}), "matches no cluster node"},
+        {ruled("100", {{"date_expression", {{"id", "d"}, {"operation", "gt"}}, {}}}),
+         "has a form"}};
     for (const auto& [constraint, why] : cases) {
         const Imported imported = one_vm({constraint}).import();
         EXPECT_THAT(findings_about(imported, "l"), HasSubstr(why)) << to_text(constraint);
@@ -85,7 +86,7 @@ TEST(Home, is_not_told_by_a_rule_about_nodes_that_may_come) {
              location("2", "v1", "b1", "10")})
             .import();
     EXPECT_EQ(vm_named(imported, "v1")->home, "s2");
-    EXPECT_THAT(findings_about(imported, "l"), HasSubstr("does not have yet"));
+    EXPECT_THAT(findings_about(imported, "l"), HasSubstr("not in the cluster yet"));
 }
 
 TEST(Home, of_resources_that_a_pattern_means) {
@@ -102,7 +103,7 @@ TEST(Home, of_resources_that_a_pattern_means) {
     }
     Xml constraint = location("l", "", "b1", "100");
     constraint.attributes[1] = {"rsc-pattern", "(a+)+$"};
-    EXPECT_THAT(findings_about(one_vm({constraint}).import(), "l"), HasSubstr("no plain text"));
+    EXPECT_THAT(findings_about(one_vm({constraint}).import(), "l"), HasSubstr("only literal text"));
 }
 
 TEST(Home, needs_to_know_where_nodes_stand) {
@@ -111,8 +112,8 @@ TEST(Home, needs_to_know_where_nodes_stand) {
         site = "";
     }
     const Imported imported = cluster.import();
-    EXPECT_THAT(findings_about(imported, "/sites"), HasSubstr("stand in 0 sites"));
-    EXPECT_THAT(findings_about(imported, "/nodes/a1/site"), HasSubstr("nothing says"));
+    EXPECT_THAT(findings_about(imported, "/sites"), HasSubstr("are in 0 sites"));
+    EXPECT_THAT(findings_about(imported, "/nodes/a1/site"), HasSubstr("cannot be derived"));
 }
 
 TEST(Home, is_not_where_the_other_copy_is_wanted) {
@@ -121,7 +122,7 @@ TEST(Home, is_not_where_the_other_copy_is_wanted) {
         cluster.constraints[0].set("role", role);
         const Imported imported = cluster.import();
         EXPECT_EQ(lun_named(imported, "r0")->home, "") << role;
-        EXPECT_THAT(findings_about(imported, "l"), HasSubstr("not promoted")) << role;
+        EXPECT_THAT(findings_about(imported, "l"), HasSubstr("unpromoted")) << role;
     }
 }
 
@@ -141,7 +142,7 @@ TEST(FailbackWindow, is_what_all_times_of_a_rule_leave_open) {
     EXPECT_EQ(window({hours("-4")}).topology.policy.window, "00:00-05:00");
     const Imported both = window({hours("20-23"), hours("0-5")}); // never at once
     EXPECT_EQ(both.topology.policy.window, "");
-    EXPECT_THAT(findings_about(both, "l"), HasSubstr("of a form"));
+    EXPECT_THAT(findings_about(both, "l"), HasSubstr("has a form"));
 }
 
 TEST(Home, is_the_only_site_that_is_left) {
@@ -157,7 +158,7 @@ TEST(Home, is_the_only_site_that_is_left) {
     cluster.resources.push_back(virtual_domain("v2")); // so that a1 and a2 may run some VM
     const Imported of_two = cluster.import();
     EXPECT_EQ(vm_named(of_two, "v1")->home, "s2");
-    EXPECT_THAT(findings_about(of_two, "l1"), HasSubstr("out of one site altogether"));
+    EXPECT_THAT(findings_about(of_two, "l1"), HasSubstr("bans its resource from one site"));
 }
 
 TEST(Home, of_a_vm_is_that_of_those_it_stays_with) {
@@ -165,7 +166,7 @@ TEST(Home, of_a_vm_is_that_of_those_it_stays_with) {
     cluster.resources.push_back(virtual_domain("v2"));
     const Imported imported = cluster.import();
     EXPECT_EQ(vm_named(imported, "v2")->home, "s2");
-    EXPECT_THAT(findings_about(imported, "/vms/v2/home"), HasSubstr("its group's home"));
+    EXPECT_THAT(findings_about(imported, "/vms/v2/home"), HasSubstr("home site of its group"));
     // Its LUN binds it more than that.
     cluster.constraints = {location("l1", "v1", "b1", "100"), colocation("cc", "v2", "v1", "10"),
                            location("l2", "ms_r0", "a1", "100"), colocation("c", "v2", "ms_r0")};
@@ -214,7 +215,7 @@ TEST(Home, of_a_vm_that_only_starts_after_its_lun_is_its_own) {
     cluster.resources.push_back(virtual_domain("v2"));
     cluster.constraints.push_back(colocation("c", "v2", "ms_r0"));
     EXPECT_THAT(findings_about(cluster.import(), "/policy/vm_follows_lun"),
-                HasSubstr("1 VM(s) go where their LUN is and 1 stay at home"));
+                HasSubstr("1 VM(s) follow their LUN and 1 stay in their home site"));
 }
 
 Xml promoted(Xml constraint) {
@@ -258,7 +259,7 @@ TEST(Home, of_a_group_is_one) {
     const Imported alike = cluster.import();
     EXPECT_EQ(vm_named(alike, "v1")->home, "");
     EXPECT_EQ(vm_named(alike, "v2")->home, "");
-    EXPECT_THAT(findings_about(alike, "1"), HasSubstr("both sites alike"));
+    EXPECT_THAT(findings_about(alike, "1"), HasSubstr("both sites equally"));
 }
 
 TEST(Home, of_vms_on_a_mirror_that_is_promoted_in_both_sites_is_their_own) {
@@ -279,9 +280,10 @@ TEST(Home, is_among_the_nodes_where_alone_a_resource_is_looked_for) {
     cluster.constraints[0].set("resource-discovery", "exclusive");
     const Imported imported = cluster.import();
     EXPECT_EQ(vm_named(imported, "v1")->home, "s2");
-    EXPECT_THAT(findings_about(imported, "1"), HasSubstr("runs on the nodes that it names only"));
+    EXPECT_THAT(findings_about(imported, "1"),
+                HasSubstr("restricts its resource to the listed nodes"));
     cluster.constraints[0].set("resource-discovery", "never");
-    EXPECT_THAT(findings_about(cluster.import(), "1"), HasSubstr("does not even look"));
+    EXPECT_THAT(findings_about(cluster.import(), "1"), HasSubstr("disables probes"));
 }
 
 TEST(Failback, counts_what_vms_on_the_same_node_add) {
@@ -299,7 +301,8 @@ TEST(Failback, counts_what_vms_on_the_same_node_add) {
 TEST(Failback, is_manual_where_nothing_was_drawn_home) {
     const Imported imported = one_vm({}).import();
     EXPECT_EQ(imported.topology.policy.failback, Failback::manual);
-    EXPECT_THAT(findings_about(imported, "/policy/failback"), HasSubstr("stayed there"));
+    EXPECT_THAT(findings_about(imported, "/policy/failback"),
+                HasSubstr("no constraint moves resources back"));
 }
 
 Xml record(const std::string& node, std::vector<Xml> resources) {
@@ -336,7 +339,7 @@ TEST(Home, is_where_things_ran_when_nothing_else_says_it) {
     ASSERT_TRUE(imported);
     EXPECT_EQ(lun_named(*imported, "r0")->home, "s2");
     EXPECT_EQ(vm_named(*imported, "v1")->home, "s2");
-    EXPECT_THAT(findings_about(*imported, "/luns/r0/home"), HasSubstr("where it ran"));
+    EXPECT_THAT(findings_about(*imported, "/luns/r0/home"), HasSubstr("where it last ran"));
 }
 
 } // namespace

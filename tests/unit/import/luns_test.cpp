@@ -76,7 +76,7 @@ TEST(ImportedLun, is_none_where_the_mirror_carries_a_file_system) {
                 .import();
         EXPECT_THAT(imported.topology.luns, IsEmpty()) << device;
         EXPECT_THAT(findings_about(imported, "p_r0"), HasSubstr("carries fs (Filesystem)"));
-        EXPECT_THAT(findings_about(imported, "web"), HasSubstr("nothing of its kind"));
+        EXPECT_THAT(findings_about(imported, "web"), HasSubstr("resource type is not supported"));
     }
 }
 
@@ -114,7 +114,8 @@ TEST(ImportedLun, minds_no_file_system_that_lies_elsewhere) {
     group.add(primitive("fs", "ocf:heartbeat:Filesystem", {{"device", "nas:/export"}}));
     const Imported imported = served(group).import();
     EXPECT_NE(lun_named(imported, "r0"), nullptr);
-    EXPECT_THAT(findings_about(imported, "fs"), HasSubstr("a topology has no Filesystem"));
+    EXPECT_THAT(findings_about(imported, "fs"),
+                HasSubstr("a topology does not support Filesystem"));
 }
 
 TEST(ImportedLun, keeps_the_access_list_of_the_unit) {
@@ -127,14 +128,14 @@ TEST(ImportedLun, keeps_the_access_list_of_the_unit) {
     EXPECT_THAT(findings_about(imported, "/luns/r0/target/initiators"), IsEmpty());
     set_parameter(group.children[2], "allowed_initiators", "10.0.0.0/24"); // as tgt has them
     EXPECT_THAT(findings_about(served(group).import(), "/luns/r0/target/initiators"),
-                HasSubstr("lets in addresses"));
+                HasSubstr("restricts access by IP address"));
 }
 
 TEST(ImportedLun, takes_the_engine_from_whoever_names_it) {
     Xml group = iscsi_group("r0", "10.0.0.9");
     set_parameter(group.children[1], "implementation", "");
     EXPECT_THAT(findings_about(served(group).import(), "/luns/r0/target/implementation"),
-                HasSubstr("lio was written"));
+                HasSubstr("assuming lio"));
     set_parameter(group.children[2], "implementation", "tgt");
     const Imported imported = served(group).import();
     EXPECT_EQ(lun_named(imported, "r0")->target.implementation, "tgt");
@@ -150,8 +151,8 @@ TEST(ImportedLun, says_what_of_the_target_is_lost) {
     set_parameter(group.children[1], "portals", "0.0.0.0:3262");
     EXPECT_THAT(findings_about(served(group).import(), "t_r0"), HasSubstr("on port 3262"));
     EXPECT_THAT(findings_about(imported, "t_r0"), HasSubstr("listens on port 3261"));
-    EXPECT_THAT(findings_about(imported, "t_r0"), HasSubstr("does not carry outgoing_username"));
-    EXPECT_THAT(findings_about(imported, "lu_r0"), HasSubstr("does not carry scsi_sn"));
+    EXPECT_THAT(findings_about(imported, "t_r0"), HasSubstr("does not store outgoing_username"));
+    EXPECT_THAT(findings_about(imported, "lu_r0"), HasSubstr("does not store scsi_sn"));
 }
 
 TEST(ImportedLun, has_the_address_that_its_target_listens_on) {
@@ -197,7 +198,7 @@ TEST(ImportedLun, shares_its_address_with_no_other) {
         EXPECT_EQ(lun.target.iqn, "iqn.2020-01.x:" + lun.name);
         EXPECT_THAT(findings_about(imported, "/luns/" + lun.name + "/address"), IsEmpty());
     }
-    EXPECT_THAT(findings_about(imported, "ip"), HasSubstr("several LUNs are reached through it"));
+    EXPECT_THAT(findings_about(imported, "ip"), HasSubstr("several LUNs share it"));
 }
 
 TEST(ImportedLun, is_told_apart_from_another_that_is_held_beside_it) {
@@ -208,7 +209,7 @@ TEST(ImportedLun, is_told_apart_from_another_that_is_held_beside_it) {
     const Imported imported = cluster.import();
     EXPECT_EQ(imported.topology.luns.size(), 2U);
     EXPECT_THAT(vm_named(imported, "v1")->luns, ElementsAre("r0", "r1"));
-    EXPECT_THAT(findings_about(imported, "c3"), HasSubstr("holds LUNs on one node"));
+    EXPECT_THAT(findings_about(imported, "c3"), HasSubstr("keeps LUNs on one node"));
     EXPECT_THAT(findings_about(imported, "p_r0"), HasSubstr("promoted on both"));
 }
 
@@ -221,7 +222,7 @@ TEST(ImportedLun, is_refused_with_a_target_that_several_mirrors_claim) {
     const Imported imported = cluster.import();
     EXPECT_THAT(imported.topology.luns, IsEmpty());
     EXPECT_THAT(findings_about(imported, "t_r0"),
-                HasSubstr("bound to several mirrors: p_r0, p_r1"));
+                HasSubstr("associated with several mirrors: p_r0, p_r1"));
 }
 
 TEST(ImportedLun, is_told_by_the_members_of_its_group_that_have_a_place) {
@@ -260,7 +261,7 @@ TEST(ImportedLun, has_no_number_or_netmask_that_was_not_read) {
     EXPECT_THAT(findings_about(imported, "/luns/r0/address/prefix"), HasSubstr("24/eth0"));
     group.children[0] = primitive("ip_r0", "heartbeat:IPaddr", {{"1", "10.0.0.9/24"}});
     EXPECT_THAT(findings_about(served(group).import(), "/luns/r0/address/ip"),
-                HasSubstr("ip_r0 does not say it"));
+                HasSubstr("ip_r0 does not specify it"));
 }
 
 TEST(ImportedLun, says_that_it_is_promoted_once) {
@@ -284,7 +285,7 @@ TEST(ImportedLun, is_none_where_something_else_than_a_vm_uses_the_mirror) {
     EXPECT_THAT(findings_about(imported, "p_r0"), HasSubstr("carries db (oracle)"));
     EXPECT_NE(lun_named(with(virtual_domain("v1")), "r0"), nullptr);
     EXPECT_THAT(findings_about(with(primitive("p", "stonith:fence_xvm")), "/luns/r0/target"),
-                HasSubstr("no VM is bound to it"));
+                HasSubstr("no VM depends on it"));
 }
 
 TEST(ImportedLun, gets_another_serial_number_unless_one_is_given) {
@@ -323,9 +324,9 @@ TEST(ImportedLun, needs_a_mirror_that_the_cluster_manages) {
     const Imported imported = cluster.import();
     for (const char* part : {"lu_r0", "t_r0"}) {
         EXPECT_THAT(findings_about(imported, part),
-                    HasSubstr("exports the DRBD resource r0, which no resource of the cluster"));
+                    HasSubstr("exports the DRBD resource r0, which no cluster resource"));
     }
-    EXPECT_THAT(findings_about(imported, "block"), HasSubstr("nothing of its kind"));
+    EXPECT_THAT(findings_about(imported, "block"), HasSubstr("resource type is not supported"));
 }
 
 } // namespace

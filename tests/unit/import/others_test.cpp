@@ -36,7 +36,7 @@ TEST(ImportedCib, may_call_a_remote_node_as_its_connection) {
     ASSERT_TRUE(imported) << imported.error().message;
     EXPECT_EQ(imported->topology.nodes.size(), 2U);
     EXPECT_THAT(findings_about(*imported, "far1"), HasSubstr("it is a remote node"));
-    EXPECT_THAT(findings_about(*imported, "far1"), HasSubstr("the connection to a remote node"));
+    EXPECT_THAT(findings_about(*imported, "far1"), HasSubstr("connects to a remote node"));
     EXPECT_NE(vm_named(*imported, "v1"), nullptr);
 
     ImportSources with_site;
@@ -55,9 +55,11 @@ TEST(ImportedCib, lists_bundles_and_what_is_bound_to_them) {
     cluster.resources = {bundle, virtual_domain("v1")};
     cluster.constraints = {colocation("c", "httpd", "v1"), location("l", "httpd", "a", "100")};
     const Imported imported = cluster.import();
-    EXPECT_THAT(findings_about(imported, "httpd"), HasSubstr("bundle of containers"));
-    EXPECT_THAT(findings_about(imported, "c"), HasSubstr("about a resource that was not placed"));
-    EXPECT_THAT(findings_about(imported, "l"), HasSubstr("about a resource that was not placed"));
+    EXPECT_THAT(findings_about(imported, "httpd"), HasSubstr("container bundle"));
+    EXPECT_THAT(findings_about(imported, "c"),
+                HasSubstr("refers to a resource that was not imported"));
+    EXPECT_THAT(findings_about(imported, "l"),
+                HasSubstr("refers to a resource that was not imported"));
 }
 
 TEST(ImportedCib, says_what_a_vm_loses) {
@@ -68,10 +70,10 @@ TEST(ImportedCib, says_what_a_vm_loses) {
         virtual_domain("off", {{"allow-migrate", "1"}, {"target-role", "Stopped"}}),
         virtual_domain("kept", {{"allow-migrate", "yes"}, {"is-managed", "false"}})};
     const Imported imported = cluster.import();
-    EXPECT_THAT(findings_about(imported, "still"), HasSubstr("moved by a stop and a start"));
+    EXPECT_THAT(findings_about(imported, "still"), HasSubstr("moved by restarting"));
     EXPECT_THAT(findings_about(imported, "guest"), HasSubstr("remote-node=web1"));
     EXPECT_THAT(findings_about(imported, "off"), HasSubstr("target-role=Stopped"));
-    EXPECT_THAT(findings_about(imported, "off"), Not(HasSubstr("stop and a start")));
+    EXPECT_THAT(findings_about(imported, "off"), Not(HasSubstr("by restarting")));
     EXPECT_THAT(findings_about(imported, "kept"), HasSubstr("is-managed=false"));
 }
 
@@ -109,7 +111,7 @@ TEST(ClusterOptions, are_known_by_their_newer_names) {
     cluster.properties = {
         {"no-quorum-policy", "freeze"}, {"fencing-enabled", "false"}, {"fencing-timeout", "150s"}};
     const Imported imported = cluster.import();
-    EXPECT_THAT(findings_about(imported, "stonith-enabled"), HasSubstr("switched off"));
+    EXPECT_THAT(findings_about(imported, "stonith-enabled"), HasSubstr("disabled"));
     EXPECT_THAT(findings_about(imported, "cluster options"),
                 HasSubstr("changes stonith-timeout from 150s"));
 }
@@ -118,7 +120,8 @@ TEST(ClusterOptions, of_an_opt_in_cluster_are_in_the_way) {
     Cluster cluster;
     cluster.properties.emplace_back("symmetric-cluster", "false");
     const Imported imported = cluster.import();
-    EXPECT_THAT(findings_about(imported, "symmetric-cluster"), HasSubstr("start nowhere"));
+    EXPECT_THAT(findings_about(imported, "symmetric-cluster"),
+                HasSubstr("could not start on any node"));
     EXPECT_EQ(imported.findings.front().severity, Severity::error);
 }
 
@@ -159,7 +162,7 @@ TEST(ImportedVm, runs_once) {
     cluster.resources = {collection("clone", "everywhere", {virtual_domain("v1")})};
     const Imported imported = cluster.import();
     EXPECT_THAT(imported.topology.vms, IsEmpty());
-    EXPECT_THAT(findings_about(imported, "v1"), HasSubstr("not-placed: it is cloned"));
+    EXPECT_THAT(findings_about(imported, "v1"), HasSubstr("not-placed: it is a clone"));
 }
 
 TEST(ImportedVm, keeps_its_times_and_says_what_else_its_operations_lose) {
@@ -192,7 +195,7 @@ TEST(ClusterOptions, of_a_time_are_named_wherever_they_stand) {
     const auto imported = import_cib(cib, {});
     ASSERT_TRUE(imported);
     for (const char* where : {"rsc_defaults", "cluster options", "a"}) {
-        EXPECT_THAT(findings_about(*imported, where), HasSubstr("under a rule only")) << where;
+        EXPECT_THAT(findings_about(*imported, where), HasSubstr("rule-based")) << where;
     }
 }
 
@@ -230,8 +233,9 @@ TEST(ClusterDefaults, that_twinsite_inherits_are_named) {
                                               {"target-role", "Started"}}),
                     defaults("op_defaults", {{"timeout", "10min"}, {"on-fail", "block"}})};
     const Imported imported = cluster.import();
-    EXPECT_THAT(findings_about(imported, "rsc_defaults"), HasSubstr("will have is-managed=false,"));
-    EXPECT_THAT(findings_about(imported, "op_defaults"), HasSubstr("will have on-fail=block,"));
+    EXPECT_THAT(findings_about(imported, "rsc_defaults"),
+                HasSubstr("will inherit is-managed=false"));
+    EXPECT_THAT(findings_about(imported, "op_defaults"), HasSubstr("will inherit on-fail=block"));
     EXPECT_EQ(vm_named(imported, "v1")->stop_timeout, 600);
     EXPECT_THAT(findings_about(imported, "v1"), HasSubstr("migrate_to 10min (300s)"));
 }
@@ -316,7 +320,7 @@ TEST(ImportedVm, on_storage_that_is_no_lun_is_said_to_be_there) {
     bound.constraints = {colocation("c", "everywhere", "ms_r0"), order("o", "everywhere", "v1")};
     for (const Cluster& cluster : {grouped, bound}) {
         const Imported imported = cluster.import();
-        EXPECT_THAT(findings_about(imported, "/vms/v1/luns"), HasSubstr("it is bound to fs"));
+        EXPECT_THAT(findings_about(imported, "/vms/v1/luns"), HasSubstr("it depends on fs"));
         EXPECT_THAT(findings_about(imported, "g"), IsEmpty());
     }
 }
@@ -330,8 +334,8 @@ TEST(ImportedParameters, that_state_a_default_are_no_loss) {
     const std::string vm = "ocf:heartbeat:VirtualDomain";
     EXPECT_THAT(lost(vm, {{"config", "/x"}, {"force_stop", "0"}, {"migration_speed", "0"}}),
                 IsEmpty());
-    EXPECT_THAT(lost(vm, {{"force_stop", "yes"}}), HasSubstr("does not carry force_stop"));
-    EXPECT_THAT(lost(vm, {{"copyindirs", "/x"}}), HasSubstr("agent has no copyindirs"));
+    EXPECT_THAT(lost(vm, {{"force_stop", "yes"}}), HasSubstr("does not store force_stop"));
+    EXPECT_THAT(lost(vm, {{"copyindirs", "/x"}}), HasSubstr("agent does not support copyindirs"));
     const Pairs pdu{{"ip", "10.0.1.1"}, {"pcmk_host_map", "a:1"}, {"community_file", "/x"}};
     const auto pdu_with = [&](const std::string& name, const std::string& value) {
         Pairs all = pdu;
@@ -340,8 +344,8 @@ TEST(ImportedParameters, that_state_a_default_are_no_loss) {
     };
     EXPECT_THAT(pdu_with("pcmk_reboot_timeout", "60s"), IsEmpty());
     EXPECT_THAT(pdu_with("power_timeout", "20"), IsEmpty());
-    EXPECT_THAT(pdu_with("settle_time", "5"), HasSubstr("does not carry settle_time"));
-    EXPECT_THAT(pdu_with("pcmk_delay_max", "10"), HasSubstr("does not carry pcmk_delay_max"));
+    EXPECT_THAT(pdu_with("settle_time", "5"), HasSubstr("does not store settle_time"));
+    EXPECT_THAT(pdu_with("pcmk_delay_max", "10"), HasSubstr("does not store pcmk_delay_max"));
 }
 
 TEST(ImportedVm, counts_for_more_than_its_memory_where_the_cluster_did) {

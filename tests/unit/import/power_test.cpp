@@ -61,7 +61,8 @@ TEST(ImportedPower, is_not_guessed_from_names_on_the_pdu) {
                           {{"ipaddr", "10.0.1.2"}, {"port", "161"}, {"community", "geheim"}})})
             .import();
     EXPECT_THAT(imported.topology.pdus, IsEmpty());
-    EXPECT_THAT(findings_about(imported, "f"), HasSubstr("does not say which outlets"));
+    EXPECT_THAT(findings_about(imported, "f"),
+                HasSubstr("does not map cluster nodes to PDU outlets"));
     for (const Finding& finding : imported.findings) {
         EXPECT_THAT(finding.problem + finding.remedy, Not(HasSubstr("geheim")));
     }
@@ -90,12 +91,12 @@ TEST(FencingLevel, of_other_devices_must_not_meet_that_of_twinsite) {
     cluster.more = {
         {"fencing-topology", {}, {level("l1", "1", "other"), level("l2", "2", "p1,p2")}}};
     const Imported imported = cluster.import();
-    EXPECT_THAT(findings_about(imported, "l1"), HasSubstr("Pacemaker adds up levels of one index"));
+    EXPECT_THAT(findings_about(imported, "l1"), HasSubstr("Pacemaker merges such levels"));
     EXPECT_EQ(imported.findings.front().severity, Severity::error);
-    EXPECT_THAT(findings_about(imported, "l2"), HasSubstr("one level of all PDUs"));
+    EXPECT_THAT(findings_about(imported, "l2"), HasSubstr("one level with all its PDUs"));
     cluster.more = {
         {"fencing-topology", {}, {level("l1", "3", "other"), level("l2", "1", "p1,p2")}}};
-    EXPECT_THAT(findings_about(cluster.import(), "l1"), Not(HasSubstr("adds up")));
+    EXPECT_THAT(findings_about(cluster.import(), "l1"), Not(HasSubstr("merges such levels")));
     EXPECT_THAT(findings_about(cluster.import(), "l2"), IsEmpty());
 }
 
@@ -111,7 +112,7 @@ TEST(FencingLevel, of_a_bmc_before_the_pdus_is_that_of_twinsite) {
         return findings_about(imported, "l1") + findings_about(imported, "l2");
     };
     EXPECT_EQ(says("1", "2"), "");
-    EXPECT_THAT(says("2", "1"), HasSubstr("tries a node's BMC with the index 1"));
+    EXPECT_THAT(says("2", "1"), HasSubstr("uses a node's BMC at level 1"));
 }
 
 std::string bmc_of_a(const Imported& imported) {
@@ -139,19 +140,19 @@ TEST(ImportedBmc, comes_from_the_devices_that_speak_to_one) {
               {"fence_ilo4",
                {{"password_script", "/opt/ask"}},
                "ipmi 10.0.2.1 0 x " + copied,
-               "its password_script is no file"},
+               "it uses password_script"},
               {"fence_idrac",
                {{"passwd_script", "cat /etc/s"}},
                "ipmi 10.0.2.1 0 x /etc/s",
-               "it logged in by IPMI 1.5"},
+               "it used IPMI 1.5"},
               {"fence_ilo5",
                {{"password_script", "cat /etc/s"}, {"privlvl", "operator"}},
                "ipmi 10.0.2.1 0 x /etc/s",
-               "a topology does not carry privlvl"},
+               "a topology does not store privlvl"},
               {"fence_ilo5",
                {{"password_script", "cat /etc/s"}, {"method", "cycle"}},
                "ipmi 10.0.2.1 0 x /etc/s",
-               "it cycled the power"},
+               "it power-cycled the node"},
               {"fence_ilo_ssh",
                {{"password_script", "cat /etc/s"}, {"ipport", "22"}},
                "ipmi 10.0.2.1 0 x /etc/s",
@@ -160,8 +161,8 @@ TEST(ImportedBmc, comes_from_the_devices_that_speak_to_one) {
                {{"password_script", "cat /etc/s"}, {"ssl_insecure", "1"}, {"systems_uri", "/r/1"}},
                "redfish 10.0.2.1 0 x /etc/s/r/1 unchecked",
                ""},
-              {"fence_ilo5", {{"pcmk_host_list", "a b"}}, "none", "which node of this cluster"},
-              {"fence_drac5", {}, "none", "switches no PDU outlets"}};
+              {"fence_ilo5", {{"pcmk_host_list", "a b"}}, "none", "does not map a cluster node"},
+              {"fence_drac5", {}, "none", "does not control PDU outlets"}};
     for (const auto& each : cases) {
         Pairs parameters = each.more;
         if (each.more.empty() || each.more[0].first != "pcmk_host_list") {
@@ -186,7 +187,7 @@ TEST(ImportedPower, says_whom_else_a_device_fences) {
             .import();
     EXPECT_EQ(outlets(imported, "a"), "pdu-s1:1 ");
     EXPECT_THAT(findings_about(imported, "f"), HasSubstr("it also fences old"));
-    EXPECT_THAT(findings_about(imported, "f"), HasSubstr("it names no outlets of b"));
+    EXPECT_THAT(findings_about(imported, "f"), HasSubstr("it lists no outlets for b"));
 }
 
 TEST(ImportedPower, never_takes_another_outlet_for_the_same) {
@@ -209,7 +210,7 @@ TEST(ImportedPower, of_a_device_that_was_switched_off_is_doubted) {
                                                  {{"target-role", "Stopped"}})})
                                    .import(),
                                "f"),
-                HasSubstr("it was switched off"));
+                HasSubstr("it was disabled"));
 }
 
 TEST(ImportedPower, minds_no_preference_for_a_node_that_switches) {
@@ -217,7 +218,8 @@ TEST(ImportedPower, minds_no_preference_for_a_node_that_switches) {
         {primitive("f", "stonith:fence_apc_snmp", {{"ip", "10.0.1.1"}, {"pcmk_host_map", "a:1"}})});
     cluster.constraints = {location("1", "f", "b", "100"), location("2", "f", "a", "-INFINITY")};
     const Imported imported = cluster.import();
-    EXPECT_THAT(findings_about(imported, "1"), HasSubstr("import-means-less: it says which nodes"));
+    EXPECT_THAT(findings_about(imported, "1"),
+                HasSubstr("import-means-less: it restricts which nodes"));
     EXPECT_THAT(findings_about(imported, "2"), IsEmpty());
 }
 

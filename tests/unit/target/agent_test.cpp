@@ -239,20 +239,21 @@ TEST_F(AgentTest, a_start_that_does_not_look_right_afterwards_leaves_nothing_ope
     EXPECT_EQ(engine.stops, 1);
     EXPECT_EQ(monitor().code, ExitCode::not_running);
     engine.spoil = [](Exported& made) { made = {}; };
-    EXPECT_EQ(start().reason, "the target is not there");
+    EXPECT_EQ(start().reason, "the target does not exist");
     engine.stop_result = fail(ErrorKind::conflict, "LUN 0 still has I/O in flight on /dev/drbd0");
-    EXPECT_EQ(start().reason, "the target is not there; and undoing it failed: LUN 0 still has I/O "
-                              "in flight on /dev/drbd0");
+    EXPECT_EQ(start().reason, "the target does not exist; rollback also failed: LUN 0 still has "
+                              "I/O in flight on /dev/drbd0");
 }
 
 TEST_F(AgentTest, bad_parameters_are_named_and_change_nothing) {
     const std::vector<std::tuple<const char*, const char*, const char*>> cases{
         {"iqn", "red", "parameter iqn: \"red\" is not an iSCSI name"},
         {"luns", "0", "parameter luns: \"0\" is not NUMBER=PATH"},
-        {"read_only_luns", "4", "parameter read_only_luns: LUN 4 is not among luns"},
+        {"read_only_luns", "4", "parameter read_only_luns: LUN 4 is not listed in luns"},
         {"portals", "storage", "parameter portals: \"storage\" is not a numeric IP address"},
         {"allowed_initiators", "host", "parameter allowed_initiators: \"host\" is not"},
-        {"incoming_username", "u", "incoming_username and incoming_password_file belong together"},
+        {"incoming_username", "u",
+         "incoming_username and incoming_password_file must be set together"},
         {"incoming_username", "a b", "parameter incoming_username: the CHAP user name"},
         {"vendor_id", "far-too-long", "vendor_id \"far-too-long\": at most 8"}};
     for (const auto& [name, value, message] : cases) {
@@ -341,11 +342,11 @@ TEST_F(PasswordFile, of_single_initiators_leaves_open_what_it_says) {
 
 TEST_F(AgentTest, depth_10_looks_through_the_network) {
     ASSERT_EQ(start().code, ExitCode::success);
-    network.result = fail(ErrorKind::unreachable, "no login at 192.0.2.1:3260");
+    network.result = fail(ErrorKind::unreachable, "cannot log in to 192.0.2.1:3260");
     EXPECT_EQ(monitor().code, ExitCode::success);
     environment["OCF_CHECK_LEVEL"] = "10";
     EXPECT_EQ(monitor().code, ExitCode::error);
-    EXPECT_EQ(monitor().reason, "no login at 192.0.2.1:3260");
+    EXPECT_EQ(monitor().reason, "cannot log in to 192.0.2.1:3260");
     network.result = {};
     EXPECT_EQ(monitor().code, ExitCode::success);
 }
@@ -426,9 +427,9 @@ TEST_F(AgentTest, credentials_of_single_initiators_come_from_their_file) {
             scratch.write("chap", text, 0600).string();
         return start();
     };
-    EXPECT_THAT(credentials("iqn.x:a user\n").reason, HasSubstr("line 1: not INITIATOR USER"));
+    EXPECT_THAT(credentials("iqn.x:a user\n").reason, HasSubstr("line 1: expected INITIATOR USER"));
     EXPECT_THAT(credentials("# names\niqn.x:b user geheim123456\n").reason,
-                HasSubstr("line 2: the initiator is not among allowed_initiators"));
+                HasSubstr("line 2: the initiator is not listed in allowed_initiators"));
     EXPECT_EQ(engine.starts, 0);
 }
 

@@ -26,9 +26,10 @@ TEST(LocalBackings, another_file_under_the_path_of_a_lun_is_told) {
     LocalBackingWatch watch(scratch.path() / "run", inspector);
     watch.remember(wanted);
     std::filesystem::rename(scratch.write("restored", "new"), path);
-    EXPECT_EQ(watch.warning(wanted, 80), "LUN 1: another file is at " + path +
-                                             " since the start: what is written now is lost with "
-                                             "the next");
+    EXPECT_EQ(
+        watch.warning(wanted, 80),
+        "LUN 1: " + path +
+            " was replaced after the target started; new writes will be lost at the next start");
 }
 
 TEST(LocalBackings, a_file_server_that_is_dead_holds_no_monitor) {
@@ -40,7 +41,7 @@ TEST(LocalBackings, a_file_server_that_is_dead_holds_no_monitor) {
     const std::string path = (dead.path() / "lun").string();
     target::SystemBackingInspector inspector;
     EXPECT_EQ(LocalBackingWatch(scratch.path() / "run", inspector).warning(with_lun(path), 80),
-              "LUN 1: " + path + " did not answer in time");
+              "LUN 1: " + path + " did not respond in time");
 }
 
 TEST(LocalBackings, of_paths_that_are_looked_at_together_only_the_dead_one_is_blamed) {
@@ -55,7 +56,7 @@ TEST(LocalBackings, of_paths_that_are_looked_at_together_only_the_dead_one_is_bl
     target::SystemBackingInspector inspector;
     inspector.look_once_at({before, hanging, after});
     EXPECT_EQ(inspector.inspect(before).value().bytes, 4U);
-    EXPECT_EQ(inspector.inspect(hanging).error().message, hanging + " did not answer in time");
+    EXPECT_EQ(inspector.inspect(hanging).error().message, hanging + " did not respond in time");
     EXPECT_EQ(inspector.inspect(after).value().bytes, 9U);
 }
 

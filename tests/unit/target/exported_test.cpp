@@ -57,7 +57,7 @@ TEST(Differences, each_names_what_is_wrong) {
     EXPECT_THAT(after([](Exported& e) { e.luns[0].active = false; }),
                 ElementsAre("LUN 0: /dev/drbd0 is not open"));
     EXPECT_THAT(after([](Exported& e) { e.luns[0].same_device = false; }),
-                ElementsAre("LUN 0: /dev/drbd0 has vanished or is another device now"));
+                ElementsAre("LUN 0: /dev/drbd0 has vanished or is now a different device"));
     EXPECT_THAT(after([](Exported& e) { e.luns[0].read_only = true; }),
                 ElementsAre("LUN 0 is read-only"));
     EXPECT_THAT(after([](Exported& e) { e.luns[0].identity->vendor = "LIO-ORG"; }),
@@ -72,9 +72,9 @@ TEST(Differences, each_names_what_is_wrong) {
     EXPECT_THAT(after([](Exported& e) { e.authenticated = false; }),
                 ElementsAre("CHAP is not required"));
     EXPECT_THAT(after([](Exported& e) { e.open_to_all = true; }),
-                ElementsAre("every initiator may log in, not only those allowed"));
+                ElementsAre("login is open to all initiators, but should be restricted"));
     EXPECT_THAT(after([](Exported& e) { e.initiators.clear(); }),
-                ElementsAre("initiator iqn.x:a may not log in"));
+                ElementsAre("initiator iqn.x:a is missing from the ACL"));
     EXPECT_THAT(after([](Exported& e) { e.initiators[0].luns.clear(); }),
                 ElementsAre("initiator iqn.x:a does not see LUN 0"));
     EXPECT_THAT(after([](Exported& e) { e.initiators[0].read_only_luns = {0}; }),
@@ -82,7 +82,7 @@ TEST(Differences, each_names_what_is_wrong) {
     EXPECT_THAT(after([](Exported& e) { e.faults = {"initiator iqn.x:a sees lun_3 as LUN 0"}; }),
                 ElementsAre("initiator iqn.x:a sees lun_3 as LUN 0"));
     EXPECT_THAT(after([](Exported& e) { e.initiators.push_back({.name = "iqn.x:b"}); }),
-                ElementsAre("initiator iqn.x:b may log in and should not"));
+                ElementsAre("initiator iqn.x:b is in the ACL and should not be"));
 }
 
 TEST(Differences, a_read_only_lun_must_not_be_writable_by_anybody) {

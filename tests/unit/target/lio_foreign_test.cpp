@@ -86,12 +86,13 @@ protected:
 
 TEST_F(AddedTo, is_still_ours_and_the_addition_is_named) {
     add(lun, "x");
+    EXPECT_THAT(differences_now(),
+                ::testing::Contains(
+                    "unexpected addition to the target: its lun_7 is core/iblock_0/mydisk"));
+    add(other_group, nullptr);
     EXPECT_THAT(
         differences_now(),
-        ::testing::Contains("somebody added to the target: its lun_7 is core/iblock_0/mydisk"));
-    add(other_group, nullptr);
-    EXPECT_THAT(differences_now(),
-                ::testing::Contains("somebody added to the target: it has a portal group tpgt_2"));
+        ::testing::Contains("unexpected addition to the target: it has a portal group tpgt_2"));
 }
 
 TEST_F(AddedTo, a_second_portal_group_does_not_hide_that_ours_is_closed) {

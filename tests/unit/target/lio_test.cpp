@@ -269,9 +269,8 @@ TEST_F(LioTest, a_portal_refused_for_good_says_where_to_look) {
     const TimePoint began = clock.now();
     const auto status = start();
     ASSERT_FALSE(status);
-    EXPECT_EQ(status.error().message,
-              "portal 192.0.2.1:3260: Invalid argument (does another program listen there? The "
-              "kernel's log says more)");
+    EXPECT_EQ(status.error().message, "portal 192.0.2.1:3260: Invalid argument (is another program "
+                                      "listening there? See the kernel log)");
     EXPECT_LE(clock.now() - began, Milliseconds(6000)) << "the rest of the time is for undoing";
     EXPECT_EQ(tree.content(), (std::vector<std::string>{"iscsi"}));
 }
@@ -282,7 +281,7 @@ TEST_F(LioTest, a_device_in_use_is_named) {
     ASSERT_FALSE(status);
     EXPECT_EQ(status.error().kind, ErrorKind::conflict);
     EXPECT_THAT(status.error().message, HasSubstr("opening /dev/drbd1 for LUN 3"));
-    EXPECT_THAT(status.error().message, HasSubstr("somebody else has it open"));
+    EXPECT_THAT(status.error().message, HasSubstr("it is held open by another user"));
     devices.held = {"mounted on /srv", "dm-3 on top of it"};
     EXPECT_EQ(start().error().message, "opening /dev/drbd1 for LUN 3: Device or resource busy "
                                        "(mounted on /srv, dm-3 on top of it)");
@@ -299,7 +298,7 @@ TEST_F(LioTest, a_device_in_use_is_looked_at_when_we_are_out_of_the_way) {
 TEST_F(LioTest, a_read_only_device_is_not_exported_as_writable) {
     devices.read_only = true;
     EXPECT_EQ(start().error().message, "LUN 0: /dev/drbd0 is read-only on this node: make it "
-                                       "writable, or name it in read_only_luns");
+                                       "writable, or list it in read_only_luns");
     EXPECT_EQ(tree.changes(), 0);
     devices.read_only = false;
     ASSERT_TRUE(start());
@@ -320,7 +319,7 @@ TEST_F(LioTest, portals_that_take_each_others_port_are_refused) {
         wanted.portals = parse_portals(portals).value();
         const auto started = start();
         ASSERT_FALSE(started) << portals;
-        EXPECT_THAT(started.error().message, HasSubstr("already: leave one of them out"));
+        EXPECT_THAT(started.error().message, HasSubstr(": remove one of them"));
     }
     EXPECT_EQ(tree.changes(), 0);
     wanted.portals = parse_portals("0.0.0.0:3260 192.0.2.1:3261").value();
@@ -333,8 +332,9 @@ TEST_F(LioTest, a_portal_that_another_target_has_taken_names_it) {
         ASSERT_TRUE(tree.make_directory(folder));
     }
     tree.failures["red/tpgt_1/np/192"] = EINVAL;
-    EXPECT_EQ(start().error().message, "portal 192.0.2.1:3260: Invalid argument (the target "
-                                       "iqn.x:blue is open on 0.0.0.0:3260)");
+    EXPECT_EQ(
+        start().error().message,
+        "portal 192.0.2.1:3260: Invalid argument (target iqn.x:blue is listening on 0.0.0.0:3260)");
 }
 
 /// LIO folds the names of initiators at login.
@@ -344,7 +344,7 @@ TEST_F(LioTest, an_initiator_with_capitals_is_let_in) {
     EXPECT_TRUE(tree.exists("iscsi/iqn.2026-11.example:red/tpgt_1/acls/iqn.x:host_a").value());
     EXPECT_THAT(differences_now(), IsEmpty());
     wanted.initiators.front().incoming = {"other", "geheim123456"};
-    EXPECT_THAT(start().error().message, HasSubstr("are one to LIO"));
+    EXPECT_THAT(start().error().message, HasSubstr("as the same name"));
 }
 
 TEST_F(LioTest, a_mirror_that_is_not_promoted_is_no_lack_of_permission) {
@@ -360,15 +360,15 @@ TEST_F(LioTest, a_mirror_that_is_not_promoted_is_no_lack_of_permission) {
 TEST_F(LioTest, a_device_without_discards_is_named) {
     wanted.lun_attributes = {{"emulate_tpu", "1"}};
     tree.failures["attrib/emulate_tpu"] = ENOSYS;
-    EXPECT_EQ(start().error().message, "emulate_tpu=1 of LUN 0: Function not implemented (its "
-                                       "device takes no discards: leave that out)");
+    EXPECT_EQ(start().error().message, "emulate_tpu=1 of LUN 0: Function not implemented (the "
+                                       "device does not support discard: unset this parameter)");
 }
 
 TEST_F(LioTest, one_device_under_two_names_is_refused) {
     wanted.luns = parse_luns("0=/dev/drbd0 3=/dev/drbd/by-res/red/0").value();
     const auto status = start();
     ASSERT_FALSE(status);
-    EXPECT_EQ(status.error().message, "LUN 0 and 3 are one and the same: /dev/drbd/by-res/red/0");
+    EXPECT_EQ(status.error().message, "LUN 0 and 3 use the same storage: /dev/drbd/by-res/red/0");
     EXPECT_EQ(tree.changes(), 0);
 }
 
@@ -406,7 +406,7 @@ TEST_F(LioTest, a_stop_is_complete_without_the_device) {
 TEST_F(LioTest, a_device_that_was_replaced_is_noticed) {
     ASSERT_TRUE(start());
     devices.number = "147:9";
-    EXPECT_THAT(differences_now().front(), HasSubstr("another device now"));
+    EXPECT_THAT(differences_now().front(), HasSubstr("now a different device"));
 }
 
 TEST_F(LioTest, a_stop_takes_down_luns_that_are_no_longer_configured) {

@@ -45,7 +45,7 @@ TEST(InitiatorCredentials, a_hash_is_a_comment_only_where_a_line_begins) {
     EXPECT_EQ(initiators[1].incoming, (Credentials{"#jim", "#4711#"}));
     const auto more = parse_initiator_credentials("iqn.x:a joe pass # old one\n", initiators);
     ASSERT_FALSE(more) << "what is no comment is not dropped either";
-    EXPECT_EQ(more.error().message, "line 1: not INITIATOR USER PASSWORD [USER PASSWORD]");
+    EXPECT_EQ(more.error().message, "line 1: expected INITIATOR USER PASSWORD [USER PASSWORD]");
 }
 
 TEST(Luns, are_sorted_by_number) {
@@ -98,11 +98,12 @@ TEST(Portals, say_what_is_wrong_with_them) {
     EXPECT_EQ(shown("[::1"), "\"[::1\" is not [ADDRESS]:PORT");
     EXPECT_EQ(shown("[::1]:3260 [0::1]:3260"), "portal [::1]:3260 is given twice");
     EXPECT_EQ(shown("[fe80::1]"),
-              "portal fe80::1 is a link-local address, and a portal cannot say on which link");
+              "portal fe80::1 is a link-local address, which a portal cannot use");
     EXPECT_EQ(shown("[::ffff:192.0.2.1]"),
-              "portal ::ffff:192.0.2.1 is an IPv4 address in IPv6's form: give it in its own");
+              "portal ::ffff:192.0.2.1 is an IPv4-mapped IPv6 address: use IPv4 notation");
     for (const char* many : {"224.0.0.1", "239.1.2.3", "255.255.255.255", "[ff02::1]"}) {
-        EXPECT_NE(shown(many).find("is an address of many stations"), std::string::npos) << many;
+        EXPECT_NE(shown(many).find("is a multicast or broadcast address"), std::string::npos)
+            << many;
     }
 }
 

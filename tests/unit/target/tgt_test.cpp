@@ -179,8 +179,8 @@ TEST_F(TgtTest, an_account_in_use_with_another_password_is_not_shared) {
     ASSERT_TRUE(complete_identities(blue, "", "", ""));
     const auto started = engine.start(blue, ignore);
     ASSERT_FALSE(started);
-    EXPECT_EQ(started.error().message, "CHAP account user: it has another password already, and "
-                                       "tgt keeps one for each name: take another name");
+    EXPECT_EQ(started.error().message, "CHAP account user: it already has a different password, "
+                                       "and tgt allows one per user name: use another name");
     EXPECT_EQ(daemon.targets.size(), 1U);
     EXPECT_THAT(differences_now(), IsEmpty());
     EXPECT_EQ(read_file(folder.path() / ".accounts")->find("geheim"), std::string::npos);
@@ -261,7 +261,7 @@ TEST_F(TgtTest, storage_that_is_in_use_is_refused_before_anything_is_made) {
     const Backing mirror{.kind = Backing::Kind::block, .device_number = "147:0"};
     files.others["/srv/a"] = files.others["/srv/b"] = mirror;
     EXPECT_EQ(engine.start(wanted, ignore).error().message,
-              "LUN 1 and 2 are one and the same: /srv/b");
+              "LUN 1 and 2 use the same storage: /srv/b");
     files.others.erase("/srv/b");
     files.held = {"/srv/a"};
     EXPECT_EQ(engine.start(wanted, ignore).error().message,
@@ -286,8 +286,8 @@ TEST_F(TgtTest, a_portal_that_another_start_opened_first_is_open) {
     EXPECT_THAT(differences_now(), IsEmpty());
     wanted.portals = parse_portals("203.0.113.9:3261").value();
     EXPECT_THAT(engine.start(wanted, ignore).error().message,
-                HasSubstr("portal 203.0.113.9:3261: tgt failed for a reason it does not tell (does "
-                          "this node have the address"));
+                HasSubstr("portal 203.0.113.9:3261: tgt reported an unknown error (does this node "
+                          "have the address"));
 }
 
 TEST_F(TgtTest, a_given_serial_of_another_target_is_refused) {
@@ -298,8 +298,8 @@ TEST_F(TgtTest, a_given_serial_of_another_target_is_refused) {
     blue.luns = parse_luns("1=/srv/c").value();
     ASSERT_TRUE(complete_identities(blue, "old-serial-1", "", ""));
     EXPECT_EQ(engine.start(blue, ignore).error().message,
-              "LUN 1: serial old-serial-1 is that of iqn.2026-11.example:red already; initiators "
-              "would take both for one disk");
+              "LUN 1: serial old-serial-1 is already used by iqn.2026-11.example:red; initiators "
+              "would treat both as one disk");
     EXPECT_EQ(daemon.targets.size(), 1U);
     EXPECT_TRUE(engine.start(wanted, ignore)) << "its own serial is no conflict";
 }
@@ -313,7 +313,7 @@ TEST_F(TgtTest, a_daemon_that_is_not_there_exports_nothing) {
 
 TEST_F(TgtTest, what_tgt_cannot_do_is_refused_before_anything_is_done) {
     wanted.luns.front().number = 0;
-    EXPECT_THAT(engine.start(wanted, ignore).error().message, HasSubstr("keeps LUN 0"));
+    EXPECT_THAT(engine.start(wanted, ignore).error().message, HasSubstr("reserves LUN 0"));
     wanted.luns.front().number = 1;
     wanted.alua_state = "standby";
     EXPECT_THAT(engine.start(wanted, ignore).error().message, HasSubstr("alua_state"));
@@ -329,14 +329,15 @@ TEST_F(TgtTest, a_comma_in_a_text_is_refused_and_the_text_is_not_shown) {
     wanted.incoming = {"user", "geheim,outgoing=1"};
     const auto password = engine.start(wanted, ignore);
     ASSERT_FALSE(password);
-    EXPECT_EQ(password.error().message, "tgt takes no comma in a CHAP password");
+    EXPECT_EQ(password.error().message, "tgt does not allow a comma in a CHAP password");
     wanted = good;
     wanted.outgoing = {"a,password=b", "geheim123456"};
     EXPECT_EQ(engine.start(wanted, ignore).error().message,
-              "tgt takes no comma in a CHAP user name");
+              "tgt does not allow a comma in a CHAP user name");
     wanted = good;
     wanted.session_parameters = {{"HeaderDigest", "CRC32C,None"}};
-    EXPECT_EQ(engine.start(wanted, ignore).error().message, "tgt takes no comma in HeaderDigest");
+    EXPECT_EQ(engine.start(wanted, ignore).error().message,
+              "tgt does not allow a comma in HeaderDigest");
     EXPECT_EQ(daemon.changes, 0);
 }
 
@@ -349,8 +350,8 @@ TEST_F(TgtTest, a_lun_has_the_blocks_of_its_device) {
 
     wanted.lun_attributes = {{"block_size", "512"}};
     EXPECT_EQ(engine.start(wanted, ignore).error().message,
-              "LUN 1: blocks of 512 bytes need tgt_bstype=rdwr and tgt_bsoflags=sync: /srv/a lies "
-              "on sectors of 4096");
+              "LUN 1: blocks of 512 bytes need tgt_bstype=rdwr and tgt_bsoflags=sync: /srv/a has a "
+              "sector size of 4096");
     Tgt through_the_cache{daemon, files, clock, deadline, {"rdwr", "sync"}, folder.path()};
     ASSERT_TRUE(through_the_cache.start(wanted, ignore));
     EXPECT_EQ(daemon.targets.begin()->second.luns[1]["blocksize"], "512");
@@ -376,7 +377,7 @@ TEST_F(TgtTest, what_is_read_only_here_is_not_exported_as_writable) {
         ASSERT_FALSE(started);
         EXPECT_EQ(started.error().kind, ErrorKind::conflict);
         EXPECT_EQ(started.error().message, "LUN 1: /srv/a is read-only on this node: make it "
-                                           "writable, or name it in read_only_luns");
+                                           "writable, or list it in read_only_luns");
     }
     EXPECT_EQ(daemon.changes, 0);
     files.others["/srv/a"].mirror = true;

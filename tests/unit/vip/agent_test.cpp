@@ -37,7 +37,7 @@ TEST_F(Agent, start_takes_nothing_that_somebody_answers_for) {
     const Outcome start = act("start");
     EXPECT_EQ(start.code, ExitCode::error);
     EXPECT_EQ(start.reason,
-              "fd00::7 is in use by 52:54:00:00:00:04 on storage0's network: not taken");
+              "fd00::7 is in use by 52:54:00:00:00:04 on storage0's network: not added");
     EXPECT_TRUE(network.changes.empty());
     EXPECT_FALSE(record.read());
     EXPECT_FALSE(guard.running);
@@ -70,7 +70,7 @@ TEST_F(Agent, start_leaves_an_address_to_whoever_keeps_asking_for_it) {
     const Outcome start = act("start");
     EXPECT_EQ(start.code, ExitCode::error);
     EXPECT_EQ(start.reason,
-              "192.0.2.7 is being taken by 52:54:00:00:00:04 on storage0's network: not taken");
+              "192.0.2.7 is being taken by 52:54:00:00:00:04 on storage0's network: not added");
     EXPECT_TRUE(network.changes.empty());
 }
 
@@ -79,8 +79,8 @@ TEST_F(Agent, an_address_on_a_port_reaches_nobody) {
     network.by_index[3].master = 4;
     const Outcome start = act("start");
     EXPECT_EQ(start.code, ExitCode::error);
-    EXPECT_EQ(start.reason, "interface storage0 is a port of other0, which takes every packet: put "
-                            "the address on other0");
+    EXPECT_EQ(start.reason, "interface storage0 is a port of other0, which receives all its "
+                            "traffic: put the address on other0");
     EXPECT_TRUE(network.changes.empty());
 
     network.by_index[3].master = 0;
@@ -115,8 +115,8 @@ TEST_F(Agent, an_ipv6_address_is_no_source_unless_told_so) {
 TEST_F(Agent, the_broadcast_address_of_a_network_is_nobodys) {
     const Outcome start = act("start", {{"ip", "192.0.2.127/25"}});
     EXPECT_EQ(start.code, ExitCode::not_configured);
-    EXPECT_EQ(start.reason, "192.0.2.127/25 is the broadcast address of its network: nobody could "
-                            "reach it");
+    EXPECT_EQ(start.reason,
+              "192.0.2.127/25 is the broadcast address of its network and would be unreachable");
     for (const char* usable : {"192.0.2.127/24", "192.0.2.127/31", "192.0.2.127/32"}) {
         EXPECT_EQ(act("start", {{"ip", usable}}).code, ExitCode::success) << usable;
         EXPECT_EQ(act("stop", {{"ip", usable}}).code, ExitCode::success) << usable;
@@ -212,7 +212,7 @@ TEST_F(Agent, monitor_says_why_an_address_was_given_up) {
     const Outcome monitor = act("monitor");
     EXPECT_EQ(monitor.code, ExitCode::not_running);
     EXPECT_EQ(monitor.reason,
-              "52:54:00:aa:bb:cc answered for 192.0.2.7 after this node was frozen: given up");
+              "52:54:00:aa:bb:cc took over 192.0.2.7 while this node was frozen: address released");
 }
 
 TEST_F(Agent, monitor_replaces_a_lost_guard_unless_none_is_wanted) {
@@ -330,8 +330,9 @@ TEST_F(Agent, the_nodes_own_address_with_another_prefix_length_is_not_running_an
     probe["CRM_meta_interval"] = "0";
     const Outcome probed = act("monitor", probe);
     EXPECT_EQ(probed.code, ExitCode::not_running);
-    EXPECT_EQ(probed.reason,
-              "192.0.2.7 is on storage0 with prefix length 25, and not by this resource");
+    EXPECT_EQ(
+        probed.reason,
+        "192.0.2.7 is on storage0 with prefix length 25, but is not managed by this resource");
     EXPECT_EQ(act("start", one).code, ExitCode::error);
     EXPECT_EQ(act("stop", one).code, ExitCode::success);
     EXPECT_EQ(act("stop", {{"ip", "192.0.2.7"}, {"cidr_netmask", "24"}}).code, ExitCode::success);
@@ -356,7 +357,7 @@ TEST_F(Agent, the_kernel_asks_about_an_ipv6_address_when_nobody_else_did) {
     network.another_has = "fd00::7";
     const Outcome start = act("start", unasked);
     EXPECT_EQ(start.code, ExitCode::error);
-    EXPECT_THAT(start.reason, ::testing::HasSubstr("in use by another machine"));
+    EXPECT_THAT(start.reason, ::testing::HasSubstr("in use by another host"));
     EXPECT_TRUE(network.assigned.empty());
     EXPECT_FALSE(record.read());
 

@@ -93,7 +93,7 @@ INSTANTIATE_TEST_SUITE_P(
         Case{"duplicate",
              {on(home, "192.0.2.7", 24), duplicate()},
              Standing::faulty,
-             "another machine uses fd00::7: the kernel found a duplicate"}),
+             "another host uses fd00::7: the kernel detected a duplicate address"}),
     [](const auto& each) { return each.param.name; });
 
 TEST(ConnectedRoute, is_the_longest_then_the_cheapest_then_the_first_interface) {

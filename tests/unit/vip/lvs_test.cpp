@@ -78,10 +78,8 @@ TEST_F(Lvs, a_start_that_died_in_the_middle_is_made_good_by_stop_and_by_start) {
 TEST_F(Lvs, without_it_an_address_on_lo_is_in_the_way) {
     const Outcome start = act("start", {{"ip", "192.0.2.7/24"}});
     EXPECT_EQ(start.code, ExitCode::error);
-    EXPECT_EQ(
-        start.reason,
-        "192.0.2.7 is on interface lo already and not by this resource: remove it there, or set "
-        "lvs_support for an LVS real server");
+    EXPECT_EQ(start.reason, "192.0.2.7 is on interface lo but is not managed by this resource: "
+                            "remove it first, or set lvs_support for an LVS real server");
     EXPECT_EQ(act("stop", {{"ip", "192.0.2.7/24"}}).code, ExitCode::success);
     EXPECT_TRUE(on(1)) << "somebody else's stays";
 }

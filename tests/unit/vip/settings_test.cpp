@@ -43,14 +43,14 @@ TEST(Settings, a_netmask_may_have_its_old_form) {
     EXPECT_EQ(read({{"ip", "10.0.0.1/255.255.240.0"}})->addresses[0].prefix, 20U);
     EXPECT_EQ(read({{"ip", "fd00::1/ffff:ffff:ffff:ffff::"}})->addresses[0].prefix, 64U);
     EXPECT_EQ(mistake({{"ip", "10.0.0.1"}, {"cidr_netmask", "255.0.255.0"}}),
-              "parameter cidr_netmask: \"255.0.255.0\" is no netmask of IPv4");
+              "parameter cidr_netmask: \"255.0.255.0\" is not a valid netmask for IPv4");
     EXPECT_EQ(mistake({{"ip", "fd00::1"}, {"cidr_netmask", "255.255.255.0"}}),
-              "parameter cidr_netmask: \"255.255.255.0\" is no netmask of IPv6");
+              "parameter cidr_netmask: \"255.255.255.0\" is not a valid netmask for IPv6");
 }
 
 TEST(Settings, an_ipv4_address_in_ipv6s_form_reaches_nobody) {
     for (const char* address : {"::ffff:192.0.2.77", "::ffff:c000:24d", "::192.0.2.77"}) {
-        EXPECT_NE(mistake({{"ip", address}}).find("is an IPv4 address in IPv6's form"),
+        EXPECT_NE(mistake({{"ip", address}}).find("is an IPv4-mapped IPv6 address"),
                   std::string::npos)
             << address;
     }
@@ -64,7 +64,7 @@ TEST(Settings, a_label_may_stand_behind_the_interface) {
               "parameter iflabel: \"eleven-long\" is longer than 10 characters");
     EXPECT_EQ(mistake({{"ip", "10.0.0.1"}, {"nic", "eth0"}, {"iflabel", "exactly-10"}}), "");
     EXPECT_EQ(mistake({{"ip", "10.0.0.1"}, {"iflabel", "a b"}}),
-              "parameter iflabel: \"a b\" contains blanks or slashes");
+              "parameter iflabel: \"a b\" contains spaces or slashes");
 }
 
 TEST(Settings, broadcast_has_ippaddr2s_signs) {
@@ -97,16 +97,16 @@ TEST(Settings, a_bad_route_is_told) {
         return mistake({{"ip", "192.0.2.7"}, {"routes", routes}});
     };
     EXPECT_EQ(told("default"), "parameter routes: default needs \"via GATEWAY\"");
-    EXPECT_EQ(told("10.0.0.1/8 via 192.0.2.1"),
-              "parameter routes: 10.0.0.1/8 has bits set behind its prefix");
+    EXPECT_EQ(told("10.0.0.1/8 via 192.0.2.1"), "parameter routes: 10.0.0.1/8 has host bits set");
     EXPECT_EQ(told("10.0.0.0/8 via"), "parameter routes: \"via\" has no value");
     EXPECT_EQ(told("10.0.0.0/8 dev eth0"),
-              "parameter routes: \"dev\" is none of via, metric, table");
+              "parameter routes: \"dev\" is not one of via, metric, table");
     EXPECT_EQ(told("10.0.0.0/8 via fd00::1"),
-              "parameter routes: destination and gateway are of two families");
+              "parameter routes: destination and gateway have different address families");
     EXPECT_EQ(told("2001:db8::/32 via fd00::1"),
-              "parameter routes: ip has no address of the family of 2001:db8::");
-    EXPECT_EQ(told("10.0.0.0/8 table 255"), "parameter routes: table 255 is the kernel's own");
+              "parameter routes: ip has no address in the same family as 2001:db8::");
+    EXPECT_EQ(told("10.0.0.0/8 table 255"),
+              "parameter routes: table 255 is reserved for the kernel");
 }
 
 TEST(Settings, lifetimes_are_seconds_or_forever) {

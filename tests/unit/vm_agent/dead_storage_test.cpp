@@ -29,7 +29,7 @@ TEST_F(DeadServer, with_the_config_hinders_no_stop) {
     EXPECT_FALSE(host.process);
     const auto start = perform("start");
     EXPECT_EQ(start.code, ExitCode::error);
-    EXPECT_NE(start.reason.find("did not answer in time"), std::string::npos) << start.reason;
+    EXPECT_NE(start.reason.find("did not respond in time"), std::string::npos) << start.reason;
 }
 
 TEST_F(DeadServer, with_the_saved_state_lets_the_guest_be_shut_down) {

@@ -157,7 +157,7 @@ TEST_F(Handover, a_migration_does_not_keep_pacemaker_from_bringing_its_lun_back)
     give(Milliseconds(300000));
     host.migration_takes = Milliseconds(200000);
     take_disks_away(Milliseconds(10000));
-    EXPECT_THAT(perform("migrate_to").reason, HasSubstr("its disks did not answer for 30 s"));
+    EXPECT_THAT(perform("migrate_to").reason, HasSubstr("storage was unreachable for 30 s"));
     EXPECT_LT(took, Milliseconds(50000));
 }
 

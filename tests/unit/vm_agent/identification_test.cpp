@@ -68,8 +68,8 @@ TEST_F(Identification, another_resources_guest_with_the_same_uuid_is_left_alone)
         host.daemon = daemon;
         const auto seen = perform("monitor");
         EXPECT_EQ(seen.code, ExitCode::not_running);
-        EXPECT_EQ(seen.reason, "config has the UUID of domain blau, which runs for another "
-                               "resource: give it one of its own");
+        EXPECT_EQ(seen.reason, "config has the UUID of domain blau, which belongs to another "
+                               "resource: use a unique UUID");
         EXPECT_EQ(perform("start").code, ExitCode::error);
         EXPECT_EQ(perform("stop").code, ExitCode::success);
         EXPECT_TRUE(host.process);
@@ -98,10 +98,9 @@ TEST_F(Identification, says_under_which_uuid_it_runs) {
     host.run_guest(rot);
     EXPECT_EQ(perform("monitor").code, ExitCode::success);
     write_file(with(other_uuid));
-    EXPECT_EQ(
-        perform("monitor").reason,
-        "it runs as rot (11111111-2222-3333-4444-555555555555), not as its file says: stop it "
-        "before its UUID changes");
+    EXPECT_EQ(perform("monitor").reason,
+              "running as rot (11111111-2222-3333-4444-555555555555), which differs from config: "
+              "stop it before changing its UUID");
 }
 
 TEST_F(Identification, a_namesake_on_the_same_disks_is_the_guest_without_any_note) {

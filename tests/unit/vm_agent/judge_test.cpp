@@ -75,7 +75,7 @@ Observation left_by_a_start() {
 /// The daemon knows no such domain, and a process did not let itself be looked at.
 Observation perhaps_left_behind(Answer daemon) {
     Observation seen = inactive(daemon, Answer::silent);
-    seen.process_error = "/proc did not answer in time";
+    seen.process_error = "/proc did not respond in time";
     return seen;
 }
 

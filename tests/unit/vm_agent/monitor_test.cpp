@@ -71,7 +71,7 @@ TEST_F(Monitor, of_a_guest_that_arrived_unconfirmed_is_a_failure_and_resumes_not
     host.pause_guest(PauseReason::user);
     host.domain->unconfirmed = true;
     EXPECT_EQ(perform("monitor").reason,
-              "paused on its arrival by a live migration whose end nobody confirmed");
+              "paused after an incoming live migration that was never confirmed");
     EXPECT_EQ(perform("start").code, ExitCode::error);
     EXPECT_FALSE(host.did("resume"));
 }
@@ -80,7 +80,7 @@ TEST_F(Monitor, of_a_guest_that_is_being_saved_is_degraded_and_nobody_disturbs_i
     host.pause_guest(PauseReason::saving, hypervisor::Job::saving);
     const auto outcome = perform("monitor");
     EXPECT_EQ(outcome.code, ExitCode::degraded);
-    EXPECT_EQ(outcome.reason, "stands still while it is saved, dumped or its snapshot is taken");
+    EXPECT_EQ(outcome.reason, "paused for a save, dump or snapshot");
     EXPECT_EQ(took, Milliseconds(0));
     EXPECT_EQ(perform("start").code, ExitCode::error);
     set("CRM_meta_migrate_target", "rz1-b");
@@ -112,7 +112,7 @@ TEST_F(Monitor, of_an_arriving_guest_says_so_though_each_answer_takes_a_second) 
         give(Milliseconds(timeout));
         const auto outcome = perform("monitor");
         EXPECT_EQ(outcome.code, ExitCode::error);
-        EXPECT_EQ(outcome.reason, "a live migration to this node has not ended") << timeout;
+        EXPECT_EQ(outcome.reason, "a live migration to this node has not finished") << timeout;
     }
 }
 
@@ -128,7 +128,7 @@ TEST_F(Monitor, level_10_asks_the_guest_agent) {
         host.agent_answers = silent;
         const auto outcome = perform("monitor");
         EXPECT_EQ(outcome.code, ExitCode::degraded) << backups;
-        EXPECT_EQ(outcome.reason, "the guest does not answer: guest agent is not responding");
+        EXPECT_EQ(outcome.reason, "the guest is not responding: guest agent is not responding");
         clock.pause(Milliseconds(50'000));
         EXPECT_EQ(perform("monitor").code, ExitCode::degraded) << backups;
         host.agent_answers = {};
@@ -164,8 +164,8 @@ TEST_F(Monitor, of_a_guest_that_reboots_does_not_end_it) {
     for (int minutes = 0; minutes < 60; ++minutes) {
         const auto outcome = perform("monitor");
         EXPECT_EQ(outcome.code, ExitCode::degraded);
-        EXPECT_EQ(outcome.reason, "its guest agent does not run: it boots, installs updates, or "
-                                  "has none");
+        EXPECT_EQ(outcome.reason, "the guest agent is not running: the guest is booting, is being "
+                                  "updated, or has no agent");
         clock.pause(Milliseconds(60'000));
     }
     host.live_xml = xml;
@@ -182,7 +182,7 @@ TEST_F(Monitor, level_20_runs_the_check_in_the_guest) {
     host.in_guest = 3;
     const auto outcome = perform("monitor");
     EXPECT_EQ(outcome.code, ExitCode::error) << "it had passed, and this is no silence";
-    EXPECT_EQ(outcome.reason, "guest_check: /usr/bin/systemctl in the guest ended with 3");
+    EXPECT_EQ(outcome.reason, "guest_check: /usr/bin/systemctl in the guest exited with status 3");
 }
 
 /// A full thin pool, or a full file system: the disk answers, and each write pauses the guest anew.
@@ -191,8 +191,8 @@ TEST_F(Monitor, names_the_disk_that_has_no_space_left) {
     host.pause_guest(PauseReason::io_error);
     const auto outcome = perform("monitor");
     EXPECT_EQ(outcome.code, ExitCode::degraded);
-    EXPECT_EQ(outcome.reason, "paused, because there is no space left for its disk vda: make room "
-                              "there; it is tried again");
+    EXPECT_EQ(outcome.reason, "paused because there is no space left for disk vda: free some "
+                              "space; the write will be retried");
     EXPECT_TRUE(host.did("resume"));
     host.disk_without_space = "";
     EXPECT_EQ(perform("monitor").code, ExitCode::success);
@@ -290,7 +290,7 @@ TEST_F(Migrate, from_resumes_what_the_source_let_go_of) {
 TEST_F(Migrate, that_failed_takes_its_mark_away) {
     host.migration_fails = Error{ErrorKind::internal, "client socket is closed"};
     EXPECT_EQ(perform("migrate_to").reason,
-              "the guest stayed and runs here; client socket is closed");
+              "the guest is still running here; client socket is closed");
     EXPECT_EQ(host.mark_of, hypervisor::Mark::settled);
 }
 
@@ -352,7 +352,7 @@ TEST_F(LeftBehind, its_mark_is_not_taken_from_under_a_migration_that_begins) {
 
 TEST_F(LeftBehind, its_mark_stays_while_marking_fails) {
     go_on(hypervisor::Job::none);
-    host.mark_fails = Error{ErrorKind::timeout, "libvirt did not answer in time"};
+    host.mark_fails = Error{ErrorKind::timeout, "libvirt did not respond in time"};
     EXPECT_EQ(perform("monitor").code, ExitCode::success);
     host.mark_fails.reset();
     EXPECT_EQ(perform("monitor").code, ExitCode::success);
@@ -376,7 +376,7 @@ TEST_F(Migrate, from_a_mark_that_could_not_be_taken_away_goes_with_the_next_moni
     host.pause_guest(PauseReason::user);
     host.domain->unconfirmed = true;
     host.mark_of = hypervisor::Mark::in_migration;
-    host.mark_fails = Error{ErrorKind::timeout, "libvirt did not answer in time"};
+    host.mark_fails = Error{ErrorKind::timeout, "libvirt did not respond in time"};
     EXPECT_EQ(perform("migrate_from").code, ExitCode::success);
     EXPECT_EQ(host.mark_of, hypervisor::Mark::in_migration);
     host.mark_fails.reset();
@@ -396,7 +396,7 @@ TEST_F(Migrate, gives_one_reason_before_anything_moves) {
     host.target = hypervisor::TargetView{.cpu = hypervisor::Fit::no};
     expect_not_migrated("not migrated: the CPU of rz1-b lacks features that the guest uses");
     host.target = fail(ErrorKind::timeout, "libvirt did not answer");
-    expect_not_migrated("not migrated: rz1-b cannot take the guest: libvirt did not answer");
+    expect_not_migrated("not migrated: rz1-b cannot host the guest: libvirt did not answer");
 }
 
 TEST_F(Migrate, after_an_abort_says_that_the_guest_stayed) {
@@ -404,7 +404,7 @@ TEST_F(Migrate, after_an_abort_says_that_the_guest_stayed) {
     const auto outcome = perform("migrate_to");
     EXPECT_EQ(outcome.code, ExitCode::error);
     EXPECT_EQ(outcome.reason,
-              "the guest stayed and runs here; the migration was aborted at its deadline");
+              "the guest is still running here; the migration was aborted at its deadline");
 }
 
 TEST_F(Migrate, that_failed_names_what_failed_however_long_libvirts_message_is) {
@@ -415,7 +415,7 @@ TEST_F(Migrate, that_failed_names_what_failed_however_long_libvirts_message_is) 
               "Could not open '/srv/rot.qcow2': No such file or directory"};
     const auto outcome = perform("migrate_to");
     EXPECT_EQ(outcome.code, ExitCode::error);
-    EXPECT_EQ(outcome.reason.find("the guest stayed and runs here; ..."), 0U) << outcome.reason;
+    EXPECT_EQ(outcome.reason.find("the guest is still running here; ..."), 0U) << outcome.reason;
     EXPECT_TRUE(outcome.reason.ends_with("'/srv/rot.qcow2': No such file or directory"))
         << outcome.reason;
     EXPECT_LE(outcome.reason.size(), ocf::reason_limit);
@@ -464,7 +464,7 @@ TEST_F(Migrate, from_a_process_alone_is_no_proof_that_the_guest_runs) {
 
 TEST_F(Migrate, from_does_not_believe_a_guest_that_stays_paused) {
     host.pause_guest(PauseReason::migration, hypervisor::Job::migration_in);
-    EXPECT_EQ(perform("migrate_from").reason, "a live migration to this node has not ended");
+    EXPECT_EQ(perform("migrate_from").reason, "a live migration to this node has not finished");
 }
 
 } // namespace

@@ -139,11 +139,11 @@ TEST_F(Start, waits_for_storage_that_is_just_coming) {
 TEST_F(Start, does_not_wait_for_storage_beyond_its_time) {
     host.disks_answer = false;
     expect_refused(ExitCode::error,
-                   "its storage is not there: 198.51.100.101:3260: Connection refused");
+                   "storage is unavailable: 198.51.100.101:3260: Connection refused");
     EXPECT_GT(took, Milliseconds(55000));
     set("storage_wait", "0");
     expect_refused(ExitCode::error,
-                   "its storage is not there: 198.51.100.101:3260: Connection refused");
+                   "storage is unavailable: 198.51.100.101:3260: Connection refused");
     EXPECT_LT(took, Milliseconds(3000));
 }
 
@@ -262,13 +262,13 @@ TEST_F(Start, a_guest_the_admin_paused_goes_on) {
 TEST_F(Start, a_process_without_a_domain_is_not_started_twice) {
     host.process = true;
     expect_refused(ExitCode::error,
-                   "libvirt does not know it as active, but its process 42 is there");
+                   "libvirt does not list the domain as active, but its process 42 still exists");
 }
 
 TEST_F(Start, a_migration_to_here_is_not_disturbed) {
     host.run_guest(rot);
     host.pause_guest(PauseReason::migration, Job::migration_in);
-    expect_refused(ExitCode::error, "a live migration to this node has not ended");
+    expect_refused(ExitCode::error, "a live migration to this node has not finished");
 }
 
 TEST_F(Start, networks_and_utilization_only_when_told) {
@@ -302,7 +302,8 @@ TEST_F(Start, ends_only_when_the_monitor_scripts_are_content) {
     const auto outcome = perform("start");
     // The fake lets events happen when the daemon or a process is looked at.
     EXPECT_EQ(outcome.code, ExitCode::error);
-    EXPECT_EQ(outcome.reason, "monitor script /usr/local/bin/check-web ended with 1: no page");
+    EXPECT_EQ(outcome.reason,
+              "monitor script /usr/local/bin/check-web exited with status 1: no page");
 }
 
 TEST_F(Start, warns_of_a_definition_that_libvirt_starts_by_itself) {

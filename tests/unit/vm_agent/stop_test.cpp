@@ -106,7 +106,7 @@ TEST_F(Stop, a_driver_that_offers_none_of_the_ways_is_asked_by_its_own) {
     host.cannot_be_asked = {ShutdownMode::agent, ShutdownMode::acpi};
     host.obeys[ShutdownMode::automatic] = Milliseconds(5000);
     expect_stopped();
-    EXPECT_EQ(host.done.back(), "ask by libvirt's own choice");
+    EXPECT_EQ(host.done.back(), "ask by libvirt's default method");
     EXPECT_LT(took, Milliseconds(6000));
 }
 
@@ -147,7 +147,7 @@ TEST_F(Stop, what_cannot_be_killed_is_named) {
     host.process_state = 'D';
     const auto outcome = perform("stop");
     EXPECT_EQ(outcome.code, ExitCode::error);
-    EXPECT_EQ(outcome.reason, "process 42 of the guest is in state D and does not end");
+    EXPECT_EQ(outcome.reason, "guest process 42 is in state D and cannot be killed");
 }
 
 TEST_F(Stop, a_hung_daemon_does_not_hold_up_a_stop) {

@@ -65,7 +65,7 @@ TEST_F(StorageWatch, a_guest_whose_disks_open_elsewhere_leaves) {
     const TimePoint began = clock.now();
     const auto seen = watch(Milliseconds(60000));
     EXPECT_EQ(seen.code, ExitCode::error);
-    EXPECT_NE(seen.reason.find("restarted there"), std::string::npos) << seen.reason;
+    EXPECT_NE(seen.reason.find("restarting the guest elsewhere"), std::string::npos) << seen.reason;
     EXPECT_GE(clock.now() - began, Milliseconds(20000)) << "10 s had passed before";
     EXPECT_LE(clock.now() - began, Milliseconds(45000));
     EXPECT_TRUE(host.did("open disks by qemu+tcp://rz1-b/system"));
@@ -133,7 +133,8 @@ TEST_F(StorageWatch, a_guest_that_does_not_connect_to_disks_that_answer_is_resta
     EXPECT_EQ(watch(Milliseconds(50000)).code, ExitCode::success) << "it may be about to try again";
     const auto seen = watch(Milliseconds(20000));
     EXPECT_EQ(seen.code, ExitCode::error);
-    EXPECT_NE(seen.reason.find("though they answer this host"), std::string::npos) << seen.reason;
+    EXPECT_NE(seen.reason.find("although this host can reach it"), std::string::npos)
+        << seen.reason;
 
     EXPECT_EQ(perform("stop").code, ExitCode::success);
     EXPECT_FALSE(host.did("ask by agent")) << "its disk hangs: it cannot end well";
