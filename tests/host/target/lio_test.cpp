@@ -385,7 +385,7 @@ TEST_F(Lio, a_foreign_target_stays_and_a_vanished_file_does_not_hinder_a_stop) {
         "act start; rm /tmp/f; act monitor; act stop; act monitor");
     EXPECT_THAT(out, HasSubstr("monitor=7\n"));
     EXPECT_THAT(out, HasSubstr("start=1\n"));
-    EXPECT_THAT(out, HasSubstr("not ours: its lun_0 is core/iblock_0/x"));
+    EXPECT_THAT(out, HasSubstr("not managed by this agent: its lun_0 is core/iblock_0/x"));
     EXPECT_THAT(results_in(out), HasSubstr("stop=0\nlun_0\nstart=0\n"));
     EXPECT_THAT(out, HasSubstr("monitor=1\nstop=0\nmonitor=7\n"));
     EXPECT_THAT(out, HasSubstr("LUN 5: /tmp/f has vanished"));

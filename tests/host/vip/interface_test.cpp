@@ -99,13 +99,14 @@ TEST_F(InterfaceUnder, a_deep_monitor_asks_a_peer) {
     EXPECT_EQ(deep("10.11.0.77 10.11.0.9").exit_code, 0) << "one of them is enough";
     const AgentRun alone = deep("10.11.0.77 fd00:11::77");
     EXPECT_EQ(alone.exit_code, 1);
-    EXPECT_EQ(alone.reason, "no answer from 10.11.0.77, fd00:11::77 on eth0");
+    EXPECT_EQ(alone.reason, "no reply from 10.11.0.77, fd00:11::77 on eth0");
 
     EXPECT_EQ(deep("").exit_code, 0) << "no gateway, nothing to ask";
     a.must("ip route add default via 10.11.0.66");
     const AgentRun others_answer = deep("");
     EXPECT_EQ(others_answer.exit_code, 190) << "a gateway that is down is down for every node";
-    EXPECT_TRUE(others_answer.reason.starts_with("no answer from 10.11.0.66 on eth0, but from "))
+    EXPECT_TRUE(others_answer.reason.starts_with("no reply from 10.11.0.66 on eth0, but ") &&
+                others_answer.reason.ends_with(" is reachable"))
         << others_answer.reason;
     a.must("ip route replace default via 10.11.0.9");
     EXPECT_EQ(deep("").exit_code, 0);

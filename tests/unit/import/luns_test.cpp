@@ -161,7 +161,7 @@ TEST(ImportedLun, has_the_address_that_its_target_listens_on) {
     set_parameter(group.children[1], "portals", "10.0.1.9:3260");
     const Imported imported = served(group).import();
     EXPECT_EQ(lun_named(imported, "r0")->address.ip, "10.0.1.9");
-    EXPECT_THAT(findings_about(imported, "ip_r0"), HasSubstr("has the address 10.0.1.9 already"));
+    EXPECT_THAT(findings_about(imported, "ip_r0"), HasSubstr("already has the address 10.0.1.9"));
 }
 
 TEST(ImportedLun, understands_every_way_to_write_a_netmask) {

@@ -63,9 +63,9 @@ TEST(Agent, a_bug_is_an_error_with_a_reason) {
     EXPECT_EQ(
         call("start", [](const Request&) -> ActionTable { throw std::logic_error("surprise"); }),
         1);
-    EXPECT_NE(
-        ::testing::internal::GetCapturedStderr().find("ocf-exit-reason:a bug in sample: surprise"),
-        std::string::npos);
+    EXPECT_NE(::testing::internal::GetCapturedStderr().find(
+                  "ocf-exit-reason:internal error in sample: surprise"),
+              std::string::npos);
 }
 
 } // namespace

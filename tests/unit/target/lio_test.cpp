@@ -104,7 +104,7 @@ TEST_F(LioTest, a_given_serial_of_another_target_is_refused) {
     ASSERT_FALSE(second);
     EXPECT_EQ(second.error().kind, ErrorKind::conflict);
     EXPECT_THAT(second.error().message,
-                HasSubstr("LUN 0: serial old-serial-1 is that of core/iblock_"));
+                HasSubstr("LUN 0: serial old-serial-1 is already used by core/iblock_"));
     EXPECT_EQ(lio.observe(blue)->presence, Presence::absent);
     EXPECT_TRUE(start()) << "its own serial is no conflict";
     blue.luns.at(0).identity.serial = "old-serial-10";
@@ -382,7 +382,8 @@ TEST_F(LioTest, one_file_in_two_targets_is_refused) {
     ASSERT_TRUE(complete_identities(blue, "", "", ""));
     const auto second = lio.start(blue, ignore);
     ASSERT_FALSE(second);
-    EXPECT_THAT(second.error().message, HasSubstr("LUN 0: /srv/link is exported by core/fileio_"));
+    EXPECT_THAT(second.error().message,
+                HasSubstr("LUN 0: /srv/link is already exported by core/fileio_"));
     EXPECT_EQ(lio.observe(blue)->presence, Presence::absent);
     blue.luns[0].path = "/srv/b.img";
     EXPECT_TRUE(lio.start(blue, ignore));

@@ -275,7 +275,7 @@ TEST_F(TgtTest, storage_that_is_in_use_is_refused_before_anything_is_made) {
     ASSERT_TRUE(complete_identities(blue, "", "", ""));
     files.others["/dev/drbd0"] = mirror;
     EXPECT_EQ(engine.start(blue, ignore).error().message,
-              "LUN 4: /dev/drbd0 is exported by iqn.2026-11.example:red already");
+              "LUN 4: /dev/drbd0 is already exported by iqn.2026-11.example:red");
     EXPECT_EQ(daemon.targets.size(), 1U);
 }
 

@@ -229,7 +229,7 @@ TEST_F(Agent, a_deep_monitor_needs_one_answer) {
     ASSERT_EQ(act("start").code, ExitCode::success);
     level = "10";
     EXPECT_EQ(act("monitor", {{"check_peer", "192.0.2.1 192.0.2.2"}}).reason,
-              "no answer from 192.0.2.1, 192.0.2.2 on storage0");
+              "no reply from 192.0.2.1, 192.0.2.2 on storage0");
     segment.answering = {"192.0.2.2"};
     EXPECT_EQ(act("monitor", {{"check_peer", "192.0.2.1 192.0.2.2"}}).code, ExitCode::success);
 }
@@ -242,7 +242,7 @@ TEST_F(Agent, a_deep_monitor_knows_the_gateway_of_a_vrf) {
                            .gateway = network::parse_ip_address("192.0.2.1").value(),
                            .table = 1001}};
     level = "10";
-    EXPECT_EQ(act("monitor").reason, "no answer from 192.0.2.1 on storage0");
+    EXPECT_EQ(act("monitor").reason, "no reply from 192.0.2.1 on storage0");
     segment.answering = {"192.0.2.1"};
     EXPECT_EQ(act("monitor").code, ExitCode::success);
 }
@@ -260,7 +260,8 @@ TEST_F(Agent, a_deep_monitor_does_not_fail_for_a_gateway_that_is_down_for_all) {
     EXPECT_EQ(act("monitor").code, ExitCode::error) << "nobody answers";
     segment.answering = {"192.0.2.50"};
     EXPECT_EQ(act("monitor").code, ExitCode::degraded);
-    EXPECT_EQ(act("monitor").reason, "no answer from 192.0.2.1 on storage0, but from 192.0.2.50");
+    EXPECT_EQ(act("monitor").reason,
+              "no reply from 192.0.2.1 on storage0, but 192.0.2.50 is reachable");
     EXPECT_EQ(act("monitor", {{"check_peer", "192.0.2.1"}}).code, ExitCode::error);
 }
 
