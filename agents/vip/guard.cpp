@@ -47,6 +47,7 @@ public:
         , show_(std::move(show)) {}
 
     [[nodiscard]] bool alive() const override { return process_.alive(); }
+    [[nodiscard]] bool outdated() const override { return process_.outdated().has_value(); }
 
     Status begin(const Record& record, const WatchPlan& plan) override {
         // Taken here: the new process may be frozen before it looks at a clock.

@@ -39,6 +39,8 @@ public:
     virtual ~Guard() = default;
 
     [[nodiscard]] virtual bool alive() const = 0;
+    /// Whether it runs a program that an upgrade has replaced.
+    [[nodiscard]] virtual bool outdated() const { return false; }
     /// Leave RECORD's addresses to a new background process. Error conflict when there is one.
     virtual Status begin(const Record& record, const WatchPlan& plan) = 0;
     /// End it. Success when there is none. Error timeout when it does not go.

@@ -186,6 +186,14 @@ Outcome VipAgent::check_guard(const Settings& settings, const Observation& seen)
                     [&](const WantedAddress& each) {
                         return network::has_neighbours(*seen.interface, each.address.family());
                     });
+    if (guardable && adapters_.guard.outdated()) {
+        log::notice("stopping the background process of a previous installation");
+        if (auto ended =
+                adapters_.guard.end(request_.deadline.within(adapters_.clock, Milliseconds(2000)));
+            !ended) {
+            log::warning("{}", ended.error().message); // the next monitor tries again
+        }
+    }
     if (guardable && !adapters_.guard.alive()) {
         log::notice("the background process is not running: restarting it");
         leave_guard(adapters_, *record, watch_plan(settings, 0));
