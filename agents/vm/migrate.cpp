@@ -135,7 +135,7 @@ ocf::Outcome after_failed_migration(const Context& context, const Definition& de
         context.hypervisor.resume(definition.identity, context.request.deadline)) {
         note_and_mark(context, definition.identity,
                       context.request.deadline.within(context.clock, look_timeout));
-        return sentence("the guest was resumed on this node");
+        return sentence("the guest is still running here after a pause");
     }
     if (seen.domain.pause == hypervisor::PauseReason::migration) {
         return sentence("the guest is paused here, and libvirt has not finished the migration");
