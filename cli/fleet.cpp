@@ -23,16 +23,27 @@ Result<deploy::Answer> ask_one(const std::string& node, const deploy::Errand& er
 }
 
 Answers ask_each(const std::map<std::string, deploy::Errand>& errands, Milliseconds timeout) {
+    using Steady = std::chrono::steady_clock;
+    std::map<std::string, Steady::time_point> arrivals;
     std::map<std::string, std::future<Result<deploy::Answer>>> under_way;
     for (const auto& [node, errand] : errands) {
-        under_way.emplace(node,
-                          std::async(std::launch::async, [&node = node, &errand = errand, timeout] {
-                              return ask_one(node, errand, timeout);
-                          }));
+        const auto ask = [&node = node, &errand = errand, &arrival = arrivals[node], timeout] {
+            auto answer = ask_one(node, errand, timeout);
+            arrival = Steady::now();
+            return answer;
+        };
+        under_way.emplace(node, std::async(std::launch::async, ask));
     }
     Answers answers;
     for (auto& [node, answer] : under_way) {
         answers.emplace(node, answer.get());
+    }
+    // Otherwise the clock of a node that answered early would seem to be behind.
+    for (auto& [node, answer] : answers) {
+        if (answer && errands.at(node).look) {
+            answer->report.time_ms +=
+                std::chrono::duration_cast<Milliseconds>(Steady::now() - arrivals.at(node)).count();
+        }
     }
     return answers;
 }

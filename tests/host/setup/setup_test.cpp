@@ -72,6 +72,16 @@ TEST_F(TwoNewHosts, previews_show_every_node_and_refuse_shell_syntax) {
     EXPECT_THAT(output, HasSubstr("a$ stonith_admin --reboot b"));
 }
 
+TEST_F(TwoNewHosts, a_slow_node_does_not_make_the_others_clocks_seem_wrong) {
+    const std::string output = run(R"sh(
+        init
+        printf '#!/bin/bash\n[[ $HOSTNAME == a ]] || sleep 6\n' >/mocks/ping
+        chmod +x /mocks/ping
+        twinsite deploy || true
+    )sh");
+    EXPECT_THAT(output, ::testing::ContainsRegex("a +ok +clock"));
+}
+
 TEST_F(TwoNewHosts, a_guest_migrates_over_tls_before_and_after_a_renewal) {
     const std::string output = run(R"sh(
         init
