@@ -3,6 +3,7 @@
 #include <twinsite/base/deadline.hpp>
 #include <twinsite/base/file.hpp>
 #include <twinsite/base/text.hpp>
+#include <twinsite/deploy/new_host.hpp>
 #include <twinsite/deploy/node_files.hpp>
 #include <twinsite/mirror/drbd.hpp>
 #include <twinsite/process/command.hpp>
@@ -133,7 +134,7 @@ std::vector<site::Finding> check_corosync_here(const site::Topology& topology,
                                                const std::string& node,
                                                const std::filesystem::path& root) {
     std::vector<site::Finding> findings;
-    if (!is_member(topology, node)) {
+    if (!is_member(topology, node) || deploy::is_undeployed(root)) {
         return findings;
     }
     constexpr const char* name = "/etc/corosync/corosync.conf";

@@ -7,6 +7,7 @@
 #include <twinsite/base/file.hpp>
 #include <twinsite/base/handle.hpp>
 #include <twinsite/base/text.hpp>
+#include <twinsite/deploy/new_host.hpp>
 #include <twinsite/deploy/node_files.hpp>
 
 #include <fcntl.h>
@@ -205,6 +206,14 @@ Promoted promotion_of(const std::string& name, process::CommandRunner& runner, c
 }
 
 } // namespace
+
+bool is_undeployed(const std::filesystem::path& root) {
+    const auto file = read_file(root.string() + corosync_file);
+    if (!file) {
+        return file.error().kind == ErrorKind::not_found;
+    }
+    return is_unused_sample(settings_in(*file), read_file(root.string() + cib_folder + "/cib.xml"));
+}
 
 void judge_cluster(NodeReport& report, const Result<process::Output>& in_force,
                    const Result<std::string>& file, const Result<std::string>& cib) {

@@ -33,6 +33,9 @@ TEST_F(TwoNewHosts, init_writes_a_valid_topology_once_and_prompts_for_the_same) 
     const std::string output = run(R"sh(
         init
         twinsite check
+        printf '%s\n' 'totem {' 'cluster_name: debian' 'crypto_cipher: none' } 'nodelist {' 'node {' \
+            'name: node1' 'nodeid: 1' 'ring0_addr: 127.0.0.1' } } >/etc/corosync/corosync.conf
+        twinsite check
         test -z "$(on_b find /etc/twinsite /etc/pki -mindepth 1)"
         init --cluster other || echo "again: $?"
         printf '%s\n' east a west b 192.0.2.31 1,2 192.0.2.32 1,2 fencer /root/pdu.secret 192.0.2.101 192.0.2.102 |
