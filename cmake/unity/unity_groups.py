@@ -17,6 +17,7 @@ from pathlib import Path
 from cxx_names import Declaration, Names, scan
 
 GROUP_SIZE = 16
+ALWAYS_LINKED = {"sys", "net", "netinet", "arpa", "fmt", "gtest", "gmock"}  # include directories
 
 
 @cache
@@ -45,6 +46,8 @@ class Source:
         self.visible = {each.name for each in self.declarations if is_in_scope(each, self.names)}
         self.directives = self.names.directives.union(*(read(header).directives for header in self.headers))
         files = [self.names, *map(read, self.headers)]
+        c_headers = [name for file in files for name in file.includes if name.endswith(".h") and "/" in name]
+        self.libraries = {name.partition("/")[0] for name in c_headers} - ALWAYS_LINKED
         self.declared = {name for file in files for name in file.declared}
         self.mentioned = {name for file in files for name in file.unqualified}
         self.plain_types = {name for file in files for name in file.types - file.called}  # without constructors
@@ -91,6 +94,8 @@ def affects(one: Source, other: Source) -> bool:
 
 
 def compatible(one: Source, other: Source) -> bool:
+    if one.libraries != other.libraries:
+        return False  # a program that needs one file would also load the other's shared libraries
     return one.directives == other.directives and not affects(one, other) and not affects(other, one)
 
 

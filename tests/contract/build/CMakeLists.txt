@@ -7,3 +7,10 @@ add_dependencies(test_contract_build ${installed})
 if(TWINSITE_SANITIZE)
   target_compile_definitions(test_contract_build PRIVATE TWINSITE_TEST_SANITIZED)
 endif()
+
+# The vm agent's front end exists to answer monitors without the cost of loading libvirt.
+if(NOT TWINSITE_SANITIZE)
+  add_test(NAME contract.Build.vm_front_end_does_not_load_libvirt COMMAND readelf --dynamic $<TARGET_FILE:agent_vm>)
+  set_tests_properties(contract.Build.vm_front_end_does_not_load_libvirt PROPERTIES LABELS contract TIMEOUT 60
+                       PASS_REGULAR_EXPRESSION "libc[.]so" FAIL_REGULAR_EXPRESSION "libvirt")
+endif()

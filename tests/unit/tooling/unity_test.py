@@ -35,6 +35,7 @@ SEPARATE = {
     "using-declaration": ("namespace n { using m::f; }", CALLER),
     "using-directive": ("using namespace m;", CALLER),
     "enumerator": ("enum { e, f };", CALLER),
+    "shared library": ("#include <libvirt/libvirt.h>\n", CALLER),
     "macro": ("#define f(x) 0\n", CALLER),
     "operator": ("static bool operator<(A, A) { return true; }", CALLER),
     "specialization": ("template <> struct fmt::formatter<A> {};", CALLER),
