@@ -4,6 +4,7 @@
 
 #include <twinsite/base/file.hpp>
 #include <twinsite/config/topology_file.hpp>
+#include <twinsite/deploy/node_files.hpp>
 
 #include <fmt/format.h>
 
@@ -65,8 +66,12 @@ namespace {
 constexpr std::string_view busy = "busy\n";
 constexpr Milliseconds to_answer{30000};
 
+std::string lock_file_of(const Options& options) {
+    return options.topology + ".lock";
+}
+
 Result<FileDescriptor> lock_beside(const Options& options) {
-    return try_lock_file(options.topology + ".lock");
+    return try_lock_file(lock_file_of(options));
 }
 
 bool is_held(const Result<FileDescriptor>& lock) {
@@ -80,6 +85,17 @@ Error busy_on(const std::string& node) {
                         node)};
 }
 
+/// Where /etc/twinsite is a shared directory, the lock that NODE sees is this command's own.
+bool shares_lock_file(const std::string& node) {
+    const std::string file = lock_file_of(Options());
+    const std::string token = deploy::random_hex(32);
+    deploy::Errand errand;
+    errand.run = {.argv = {"cat", file}, .input = {}};
+    const auto seen =
+        write_note(file, token).and_then([&] { return ask_one(node, errand, to_answer); });
+    return seen && seen->output.out == token;
+}
+
 Status ask_others(const site::Topology& topology) {
     std::map<std::string, deploy::Errand> errands;
     for (const site::Node& node : topology.nodes) {
@@ -87,7 +103,7 @@ Status ask_others(const site::Topology& topology) {
     }
     errands.erase(own_name());
     for (const auto& [node, answer] : ask_each(errands, to_answer)) {
-        if (answer && answer->output.out == busy) {
+        if (answer && answer->output.out == busy && !shares_lock_file(node)) {
             return fail(busy_on(node));
         }
     }

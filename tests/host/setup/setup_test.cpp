@@ -85,6 +85,17 @@ TEST_F(TwoNewHosts, a_slow_node_does_not_make_the_others_clocks_seem_wrong) {
     EXPECT_THAT(output, ::testing::ContainsRegex("a +ok +clock"));
 }
 
+TEST_F(TwoNewHosts, a_command_yields_to_another_nodes_lock_but_not_to_its_own) {
+    const std::string output = run(R"sh(
+        init
+        lock=/proc/$(cat /tmp/host-b)/root/etc/twinsite/topology.json.lock
+        (umask 077; flock "$lock" twinsite sync --yes) || echo "locked: $?"
+        on_b umount /etc/twinsite # now both hosts have the same directory
+        twinsite sync --yes
+    )sh");
+    EXPECT_THAT(output, HasSubstr("on b)\nlocked: 1"));
+}
+
 TEST_F(TwoNewHosts, a_guest_migrates_over_tls_before_and_after_a_renewal) {
     const std::string output = run(R"sh(
         init
