@@ -349,7 +349,7 @@ TEST_F(Import, a_constraint_on_something_that_is_not_there) {
 TEST_F(Import, two_mirrors_of_one_drbd_resource) {
     const auto run = import_text(hand_written_with("value=\"files\"", "value=\"mail\""));
     EXPECT_EQ(run.exit_code, 1);
-    EXPECT_THAT(run.err, HasSubstr("DRBD resource \"mail\" already"));
+    EXPECT_THAT(run.err, HasSubstr("already uses the DRBD resource \"mail\""));
 }
 
 TEST_F(Import, bad_input_is_a_sentence_and_exit_2) {

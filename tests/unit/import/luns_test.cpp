@@ -75,7 +75,7 @@ TEST(ImportedLun, is_none_where_the_mirror_carries_a_file_system) {
                                primitive("web", "ocf:heartbeat:apache")}))
                 .import();
         EXPECT_THAT(imported.topology.luns, IsEmpty()) << device;
-        EXPECT_THAT(findings_about(imported, "p_r0"), HasSubstr("carries fs (Filesystem)"));
+        EXPECT_THAT(findings_about(imported, "p_r0"), HasSubstr("holds fs (Filesystem)"));
         EXPECT_THAT(findings_about(imported, "web"), HasSubstr("resource type is not supported"));
     }
 }
@@ -94,7 +94,7 @@ TEST(ImportedLun, is_none_where_a_cluster_file_system_lies_on_both_copies) {
         }
         const Imported imported = cluster.import();
         EXPECT_THAT(imported.topology.luns, IsEmpty()) << bound;
-        EXPECT_THAT(findings_about(imported, "p_r0"), HasSubstr("carries fs (Filesystem)"));
+        EXPECT_THAT(findings_about(imported, "p_r0"), HasSubstr("holds fs (Filesystem)"));
     }
 }
 
@@ -105,8 +105,8 @@ TEST(ImportedLun, is_none_where_a_volume_group_lies_on_several_mirrors) {
     cluster.constraints = {colocation("c0", "vg", "ms_r0"), colocation("c1", "vg", "ms_r1")};
     const Imported imported = cluster.import();
     EXPECT_THAT(imported.topology.luns, IsEmpty());
-    EXPECT_THAT(findings_about(imported, "p_r0"), HasSubstr("carries vg (LVM-activate)"));
-    EXPECT_THAT(findings_about(imported, "p_r1"), HasSubstr("carries vg (LVM-activate)"));
+    EXPECT_THAT(findings_about(imported, "p_r0"), HasSubstr("holds vg (LVM-activate)"));
+    EXPECT_THAT(findings_about(imported, "p_r1"), HasSubstr("holds vg (LVM-activate)"));
 }
 
 TEST(ImportedLun, minds_no_file_system_that_lies_elsewhere) {
@@ -282,7 +282,7 @@ TEST(ImportedLun, is_none_where_something_else_than_a_vm_uses_the_mirror) {
     };
     const Imported imported = with(primitive("db", "ocf:heartbeat:oracle", {{"sid", "x"}}));
     EXPECT_THAT(imported.topology.luns, IsEmpty());
-    EXPECT_THAT(findings_about(imported, "p_r0"), HasSubstr("carries db (oracle)"));
+    EXPECT_THAT(findings_about(imported, "p_r0"), HasSubstr("holds db (oracle)"));
     EXPECT_NE(lun_named(with(virtual_domain("v1")), "r0"), nullptr);
     EXPECT_THAT(findings_about(with(primitive("p", "stonith:fence_xvm")), "/luns/r0/target"),
                 HasSubstr("no VM depends on it"));

@@ -359,7 +359,7 @@ TEST(ImportedVm, counts_for_more_than_its_memory_where_the_cluster_did) {
     EXPECT_THAT(findings_about(cluster.import(), "placement-strategy"), IsEmpty());
     cluster.properties.emplace_back("placement-strategy", "balanced");
     const Imported imported = cluster.import();
-    EXPECT_THAT(findings_about(imported, "placement-strategy"), HasSubstr("their cpu fitted"));
+    EXPECT_THAT(findings_about(imported, "placement-strategy"), HasSubstr("their cpu utilization"));
     EXPECT_EQ(vm_named(imported, "v1")->memory_mib, 512);
 }
 

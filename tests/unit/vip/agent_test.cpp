@@ -70,7 +70,7 @@ TEST_F(Agent, start_leaves_an_address_to_whoever_keeps_asking_for_it) {
     const Outcome start = act("start");
     EXPECT_EQ(start.code, ExitCode::error);
     EXPECT_EQ(start.reason,
-              "192.0.2.7 is being taken by 52:54:00:00:00:04 on storage0's network: not added");
+              "192.0.2.7 is being claimed by 52:54:00:00:00:04 on storage0's network: not added");
     EXPECT_TRUE(network.changes.empty());
 }
 
