@@ -84,7 +84,28 @@ private:
         return fmt::format("{}.importing.{}", options_.topology, join(split(volume, "/"), "+"));
     }
 
+    /// A deployment would reattach the disks that `volume remove` has kept, with their data.
+    Status check_no_leftover_disks() const {
+        const NamedDisk disk = TRY(find_disk(topology_, plan_.disk));
+        NodeSessions nodes;
+        const auto replicas = TRY(replica_space(nodes, *disk.volume));
+        for (const ReplicaSpace& replica : replicas) {
+            if (replica.lvm.find(replica.disk) != nullptr ||
+                replica.node->execute({"test", "-e", replica.disk})) {
+                return fail(
+                    ErrorKind::conflict,
+                    fmt::format("{} already exists on {} and may hold data; choose another name, "
+                                "or reattach it with \"twinsite volume add\" and use --lun {}",
+                                replica.disk, replica.node->name(), plan_.disk));
+            }
+        }
+        return {};
+    }
+
     Status check_volume() const {
+        if (plan_.volume == VmPlan::Volume::to_create) {
+            TRY(check_no_leftover_disks());
+        }
         const bool replaced = plan_.image || plan_.volume == VmPlan::Volume::to_create;
         for (const site::DomainDisk& disk : site::domain_disks(topology_, plan_.guest.domain)) {
             if (disk.volume != nullptr && !(replaced && disk.place == plan_.disk) &&
