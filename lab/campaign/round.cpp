@@ -61,7 +61,7 @@ void judge_daemons(const SitePlan& plan, const std::multiset<std::string>& befor
             return line.find(words) != std::string::npos;
         };
         const bool deserved =
-            says("after this node was frozen") ||
+            says("while this node was frozen") ||
             std::ranges::any_of(result.faults, [&](const Fault& fault) {
                 return fault.kind == "guest-killed" && says(fmt::format(" vm_{} ", fault.target));
             });

@@ -175,7 +175,8 @@ TEST_F(VipTakeover, a_frozen_node_that_nobody_fenced_gives_the_address_up_when_i
         ASSERT_TRUE(lab_->lab().power(victim, "resume"));
         lab_->await(seconds(60), "the resumed node has given the address up", [&]() -> std::string {
             const auto told = lab_->lab().on(
-                victim, "grep -c 'was frozen: given up' /var/log/pacemaker/pacemaker.log || true");
+                victim,
+                "grep -c 'was frozen: address released' /var/log/pacemaker/pacemaker.log || true");
             return told && *told != "0\n" ? "" : "its monitor has not said so";
         });
     });

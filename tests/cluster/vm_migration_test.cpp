@@ -126,7 +126,8 @@ Journey break_network(Script& script) {
     script.must(script.lab().cut({journey.source, "cluster"}), "cut");
     script.await(seconds(240), "the agent said where the guest is", [&]() -> std::string {
         const std::string line = failed_migration(script, journey);
-        return line != of_before && line.find("the guest stayed and runs here") != std::string::npos
+        return line != of_before &&
+                       line.find("the guest is still running here") != std::string::npos
                    ? ""
                    : "its log shows \"" + line + "\"";
     });
@@ -241,7 +242,7 @@ EventResult storage_host_loses_power(Stage& stage) {
     script.await(seconds(120), "all guests count",
                  [&] { return stage.missing_counts(stage.plan().guest_names()); });
     const std::string said = failed_migration(script, journey);
-    script.must(said.find("its disks did not answer") != std::string::npos,
+    script.must(said.find("storage was unreachable") != std::string::npos,
                 "the migration was not given up: " + said);
     script.tell(said);
     script.must(script.lab().power(storage, "on"), "put the plug back");

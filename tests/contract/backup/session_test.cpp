@@ -65,8 +65,8 @@ TEST_F(Sessions, say_what_is_wrong_with_the_far_end) {
     for (const auto& [program, words] :
          {std::pair("echo Permission denied >&2", "Permission denied"),
           std::pair("echo Welcome to our server; exec cat", "login script"),
-          std::pair("printf 00000000019999999999; exec cat", "no answer of twinsite's"),
-          std::pair("printf 00000000010000000009ok", "has ended")}) {
+          std::pair("printf 00000000019999999999; exec cat", "unexpected reply"),
+          std::pair("printf 00000000010000000009ok", "was closed")}) {
         EXPECT_THAT(Session::open("far", {"sh", "-c", program}, "1").error().message,
                     HasSubstr(words));
     }

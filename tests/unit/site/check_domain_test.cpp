@@ -118,7 +118,7 @@ TEST_F(Domain, memory_in_every_unit) {
               {"", "16384", ""},
               {"mb", "16", ""},
               {"bytes", "16777216", ""},
-              {"stones", "1", "\"stones\" is no unit"},
+              {"stones", "1", "\"stones\" is not a memory unit"},
               {"MiB", "much", "\"much\" is not a whole number"}};
     for (const auto& each : cases) {
         *domain.child("memory") = {"memory", {{"unit", each.unit}}, {}, each.amount};
