@@ -14,7 +14,6 @@ from pathlib import Path
 from results import FAILED, PASSED, SKIPPED, Result, Results, load, read_junit, save, summary
 
 BUILD = Path("build/release")
-STATE = BUILD / "test-results.json"
 CORES = len(os.sched_getaffinity(0))
 TIMEOUT = 12 * 3600  # seconds per command; each test has a shorter timeout of its own
 NEEDS_NODES = re.compile(r"host\.(mirror|Lio|systemd)|cluster\.|scenarios\.|\./run (upgrade|campaign|autopkgtest)")
@@ -84,7 +83,7 @@ def run_command(suite: Suite, command: str) -> Results:
     return {command: Result(suite.name, FAILED, f"exited with status {status}") if status else Result(suite.name, PASSED)}
 
 
-def run_suite(suite: Suite, results: Results) -> None:
+def run_suite(suite: Suite, results: Results, state: Path) -> None:
     names = suite.commands or [name for name, owner in registered_tests() if owner == suite.name]
     if not names:
         results[suite.name] = Result(suite.name, FAILED, "the suite has no tests")
@@ -96,7 +95,7 @@ def run_suite(suite: Suite, results: Results) -> None:
     is_serial = suite.jobs == 1 and suite.name != "unit"
     for batch in filter(None, [[name] for name in pending] if is_serial else [pending]):
         results.update(run_command(suite, batch[0]) if suite.commands else run_ctest(suite, batch))
-        save(STATE, results)
+        save(state, results)
 
 
 def main() -> int:
@@ -106,15 +105,17 @@ def main() -> int:
     parser.add_argument("--suite", action="append", choices=[suite.name for suite in SUITES], help="run only these suites")
     options = parser.parse_args()
     chosen = [suite for suite in SUITES if (suite.name in options.suite if options.suite else options.all or suite.default)]
-    previous = load(STATE) if options.resume else {}
+    # Running a single suite in between must not discard the results of an interrupted full run.
+    state = BUILD / ("suite-results.json" if options.suite else "test-results.json")
+    previous = load(state) if options.resume else {}
     passed = {name for name, result in previous.items() if result.status == PASSED}
     results = {name: result for name, result in previous.items() if name.partition(": ")[0] in passed}
-    save(STATE, results)
+    save(state, results)
     began, interruption = time.monotonic(), ""
     try:
         for suite in chosen:
             print(f"\n== suite: {suite.name} (+{time.monotonic() - began:.0f}s)", flush=True)
-            run_suite(suite, results)
+            run_suite(suite, results, state)
     except (KeyboardInterrupt, subprocess.TimeoutExpired):
         interruption = f"INTERRUPTED in suite {suite.name}; continue with --resume"
     print(f"\n== summary (+{time.monotonic() - began:.0f}s)\n{summary(results)}")
