@@ -87,7 +87,7 @@ std::int64_t peers_of_disk(const site::Topology& topology, const site::Replica& 
     return 1;
 }
 
-/// blkdiscard opens the disk exclusively, so the first step fails if it is mounted or held.
+/// The first step opens the disk exclusively, so it fails if it is mounted or held.
 std::vector<deploy::Step> erasing_steps(const DiskPreparation& disk) {
     const site::Replica& at = disk.at;
     const auto start = disk_step(at, "erase the start of " + at.disk,
@@ -97,8 +97,9 @@ std::vector<deploy::Step> erasing_steps(const DiskPreparation& disk) {
         return {start, disk_step(at, "erase the signatures on " + at.disk,
                                  {"wipefs", "--all", "--force"})};
     case Preparation::zero:
-        return {start, disk_step(at, "fill " + at.disk + " with zeros", {"blkdiscard", "--zeroout"},
-                                 whole_disk_timeout)};
+        return {disk_step(at, "erase the signatures on " + at.disk, {"wipefs", "--all"}),
+                disk_step(at, "fill " + at.disk + " with zeros", {"blkdiscard", "--zeroout"},
+                          whole_disk_timeout)};
     case Preparation::discard:
         return {disk_step(at, "discard " + at.disk, {"blkdiscard"}, whole_disk_timeout)};
     default:
@@ -123,7 +124,7 @@ Status erase_new_disk(Machines& machines, const DiskPreparation& disk) {
         steps.erase(steps.begin(),
                     TRY(offload_zeroing(machines, disk.at)) ? steps.end() : steps.begin() + 1);
     }
-    if (disk.ours) {
+    if (disk.ours && disk.action != Preparation::none) {
         steps.push_back(disk_step(disk.at, "mark " + disk.at.disk + " as initialized",
                                   {"lvchange", "--deltag", deploy::new_volume_tag}));
     }

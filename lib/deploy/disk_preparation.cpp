@@ -104,10 +104,13 @@ void prepare_volume(const site::Topology& topology, const DiskSurvey& survey, co
         if (disk == nullptr) {
             continue;
         }
-        const bool is_new = purpose != DiskPurpose::replacement ||
-                            copy_on(survey.reports, lun, at.node) == Copy::none;
+        const Copy copy = copy_on(survey.reports, lun, at.node);
+        const bool is_new = purpose != DiskPurpose::replacement || copy == Copy::none;
         if (disk->missing ? can_create(topology, volume, at) : is_new && disk->error.empty()) {
             plans.push_back(prepare_disk(topology, survey, volume, at, purpose));
+            if (!is_new && copy == Copy::data) {
+                plans.back().action = Preparation::none; // a replica with data is never erased
+            }
         }
     }
 }
