@@ -110,6 +110,7 @@ std::vector<deploy::Step> erasing_steps(const DiskPreparation& disk) {
 /// On a block device this either guarantees zeros without transferring them, or fails.
 Result<bool> offload_zeroing(Machines& machines, const site::Replica& at) {
     const std::int64_t bytes = TRY(disk_bytes(machines, at));
+    machines.progress().doing(at.node, "zero all of " + at.disk);
     return machines
         .run(disk_step(at, "zero " + at.disk,
                        {"fallocate", "--punch-hole", "--length", std::to_string(bytes)},

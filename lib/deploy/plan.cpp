@@ -96,7 +96,8 @@ void begin_first_generation(const Lun& lun, const std::vector<std::string>& node
         for (const site::Volume& volume : lun.volumes) {
             words.push_back(fmt::format("{}/{}", lun.name, lun.drbd_volume(volume)));
         }
-        steps.push_back(drbdadm(home, fmt::format("declare both copies of {} the same", lun.name),
+        steps.push_back(drbdadm(home,
+                                fmt::format("skip the initial synchronization of {}", lun.name),
                                 std::move(words)));
     } else {
         steps.push_back(drbdadm(home, fmt::format("make this copy of {} the source", lun.name),
@@ -104,7 +105,8 @@ void begin_first_generation(const Lun& lun, const std::vector<std::string>& node
         steps.push_back(drbdadm(home, "demote " + lun.name, {"secondary", lun.name}));
     }
     for (const std::string& node : nodes) {
-        steps.push_back(drbdadm(node, fmt::format("hand {} over to the cluster", lun.name),
+        steps.push_back(drbdadm(node,
+                                fmt::format("stop mirror {} until Pacemaker starts it", lun.name),
                                 {"down", lun.name}));
     }
 }
