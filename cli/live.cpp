@@ -38,6 +38,19 @@ Result<Look> look(cluster::Configuration& live, const Clock& clock) {
     return Look{std::move(cib), std::move(movements)};
 }
 
+/// The scheduler does not list an action again once it has begun. Monitors do not count:
+/// Pacemaker 3.0.0 shows a degraded one as pending indefinitely.
+std::string action_in_progress(const site::ClusterState& state) {
+    for (const auto& [id, resource] : state.resources) {
+        for (const char* action : {"Starting", "Stopping", "Migrating", "Promoting", "Demoting"}) {
+            if (resource.pending == action) {
+                return fmt::format("{}: {}", id, action);
+            }
+        }
+    }
+    return {};
+}
+
 /// "" when nothing is.
 Result<std::string> still_to_do(cluster::Configuration& live, const Clock& clock,
                                 const std::optional<site::ClusterState>& before) {
@@ -45,10 +58,13 @@ Result<std::string> still_to_do(cluster::Configuration& live, const Clock& clock
     if (!seen.movements.empty()) {
         return site::to_text(seen.movements.front());
     }
-    if (!before) {
+    if (!live.acts()) {
         return std::string();
     }
     const auto now = TRY(state_in(seen.cib));
+    if (std::string action = action_in_progress(now); !action.empty() || !before) {
+        return action;
+    }
     const std::string mirror = site::new_unpromoted_mirror(*before, now);
     return mirror.empty() ? mirror : mirror + ": promote; \"twinsite status\" shows its copies";
 }

@@ -265,6 +265,27 @@ Status await_settled(cluster::Configuration& live, const Consent& consent) {
 
 namespace {
 
+/// A cluster also settles when it has given up on a VM.
+Status check_vms_started(const Prediction& prediction, const site::ClusterState& state) {
+    for (const site::Movement& movement : prediction.movements) {
+        const auto found = state.resources.find(movement.resource);
+        if (movement.kind != site::MovementKind::start || !movement.resource.starts_with("vm_") ||
+            (found != state.resources.end() && !found->second.running.empty() &&
+             !found->second.failed)) {
+            continue;
+        }
+        for (const site::NodeState& node : state.nodes) {
+            if (node.attributes.contains(fmt::format("fail-count-{}#start_0", movement.resource))) {
+                return fail(ErrorKind::conflict,
+                            fmt::format("the configuration was changed, but {} failed to start on "
+                                        "{}. Run \"crm_mon -1\" to find the cause.",
+                                        movement.resource, node.name));
+            }
+        }
+    }
+    return {};
+}
+
 Status await_outcome(cluster::Configuration& live, const Prediction& prediction,
                      const Consent& consent) {
     if (consent.wait_s == 0 || !live.acts() ||
@@ -273,7 +294,10 @@ Status await_outcome(cluster::Configuration& live, const Prediction& prediction,
         return await_settled(live, consent);
     }
     const auto before = TRY(state_in(prediction.before));
-    return wait_until_settled(live, std::chrono::seconds(consent.wait_s), before);
+    TRY(wait_until_settled(live, std::chrono::seconds(consent.wait_s), before));
+    const site::Xml cib = TRY(live.read());
+    const auto now = TRY(state_in(cib));
+    return check_vms_started(prediction, now);
 }
 
 } // namespace

@@ -175,7 +175,9 @@ void add_resource(const Xml& resource, site::ClusterState& state) {
     entry.failed = entry.failed || is_true(resource, "failed");
     entry.blocked = entry.blocked || is_true(resource, "blocked");
     entry.managed = entry.managed && is_true(resource, "managed");
-    if (resource.has("pending") || role.ends_with("ing")) {
+    // The monitor of one clone instance must not hide the promotion of another.
+    if ((entry.pending.empty() || entry.pending == "Monitoring") &&
+        (resource.has("pending") || role.ends_with("ing"))) {
         entry.pending = resource.has("pending") ? resource.get("pending") : role;
     }
 }

@@ -100,6 +100,35 @@ TEST_F(SharedCib, a_move_that_is_not_carried_out_in_time_leaves_file_and_cluster
                                    "still pending: vm_rot: migrate"));
 }
 
+TEST_F(SharedCib, the_wait_covers_an_action_that_has_begun_but_no_monitor) {
+    const auto run = script(R"sh(pending() {
+    cibadmin --modify --scope status --xml-text "<lrm_rsc_op id='$1' op-status='-1' rc-code='193' call-id='-1'/>"
+}
+pending vm_rot_monitor_10000; twinsite apply --yes --wait 1; echo rc $?
+cibadmin --delete --xpath '//lrm_rsc_op[@id="vm_rot_monitor_10000"]'
+cibadmin --query | sed '/operation_key="vm_rot_start_0"/s/call-id="[0-9]*" rc-code="0" op-status="0"/call-id="-1" rc-code="193" op-status="-1"/' > now.xml
+cibadmin --replace --xml-file now.xml; twinsite apply --yes --wait 1; echo rc $?)sh");
+    EXPECT_EQ(run.out, "nothing to change\nrc 0\nnothing to change\nrc 1\n");
+    EXPECT_THAT(run.err, HasSubstr("still pending: vm_rot: Starting"));
+}
+
+TEST_F(SharedCib, the_wait_reports_a_vm_that_failed_to_start) {
+    const auto run =
+        script(R"sh(cibadmin --delete-all --force --xpath '//lrm_resource[@id="vm_rot"]'
+cat > give-up <<'END'
+cibadmin --query | grep -q 'name="priority" value="6"' || exit 0
+for n in 1 2 3 4; do
+    cibadmin --modify --scope status --xml-text "<node_state id='$n'><transient_attributes id='$n'>
+      <instance_attributes id='status-$n'><nvpair id='failed-$n' name='fail-count-vm_rot#start_0' value='INFINITY'/>
+      </instance_attributes></transient_attributes></node_state>"
+done
+END
+meanwhile 'sh /files/give-up < /dev/null'
+edit_topology; twinsite apply --yes --allow-restarts --wait 30; echo rc $?)sh");
+    EXPECT_THAT(run.out, HasSubstr("applied\nrc 1\n"));
+    EXPECT_THAT(run.err, HasSubstr("vm_rot failed to start on rz"));
+}
+
 TEST_F(SharedCib, a_move_keeps_what_another_admin_wrote_into_the_file_meanwhile) {
     const auto run = script(
         "meanwhile \"sed -i 's/\\\"priority\\\": 5/\\\"priority\\\": 6/' topology.json\"\n"
