@@ -2,9 +2,9 @@ begin three-copies rz2-b
 derive odd-disk 50 disk=Splendid
 enter odd-disk; agent promote 1; score -INFINITY
 derive odd-role 50 role=Tertiary
-enter odd-role; agent monitor 1; said "not understood"; agent promote 1
+enter odd-role; agent monitor 1; said "unknown local role"; agent promote 1
 derive unnamed 51 nameless=rz2-a
-enter unnamed; agent promote 1; said "has no name"; score -INFINITY; handler fence-peer 1 1
+enter unnamed; agent promote 1; said "has no unique name"; score -INFINITY; handler fence-peer 1 1
 # The file's node ids are no longer those of the kernel.
 enter 51
 sed -i 's/node-id 0/node-id X/; s/node-id 1/node-id 0/; s/node-id X/node-id 1/' /etc/drbd.d/all.res

@@ -4,5 +4,5 @@ enter 50; agent monitor 0; eventually noted peer "rz1-a.*Primary"
 derive behind 50 lost=rz1-a
 cluster -f rz1-a; enter behind
 agent monitor 190; score -INFINITY
-agent promote 1; said "without a majority"; changes
+agent promote 1; said "lost its majority"; changes
 handler fence-peer 0 1
