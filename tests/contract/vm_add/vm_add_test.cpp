@@ -62,6 +62,7 @@ TEST_F(VmCommands, a_generated_vm_starts_on_a_target_with_chap_and_an_acl) {
         grep -F -f key.pub meta
         xml=/nodes/rz2-b/twinsite/vm/db.xml
         virt-xml-validate $xml
+        grep 'memballoon model=.none' $xml
         test -z "$(twinsite check | grep db.xml)"
         sed '/<interface/,/<.interface/d' $xml >unplugged.xml
         virsh create --paused unplugged.xml
