@@ -75,11 +75,11 @@ class Events:
         wait_for("the VM to leave its host", lambda: self.hosts.location(VM) is not source, RECOVERY)
         self.hosts.settle()
         self.wait_for_commit()
-        self.hosts.type("crm_resource --clear")
 
     def lun_move(self) -> None:
         self.hosts.type("twinsite move lun")
         self.wait_until_home()
+        self.hosts.type("crm_resource --clear")
 
     def host_failure(self) -> None:
         victim = self.hosts.location(VM)
@@ -149,7 +149,7 @@ def run(image: Image, logs: Path, json_file: Path | None) -> None:
             for event in events.all():
                 outcomes.append(events.measure(*event))
                 print(report.table(outcomes[-1:]), flush=True)
-                failures += outcomes[-1].failures()
+                require(not outcomes[-1].failures(), "; ".join(outcomes[-1].failures()))
         failures += [f"not run: {command}" for command in hosts.page.remaining]
     except LabError as error:
         failures.append(str(error))
