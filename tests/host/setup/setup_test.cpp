@@ -114,7 +114,7 @@ TEST_F(TwoNewHosts, a_guest_migrates_over_tls_before_and_after_a_renewal) {
         twinsite certificate renew --yes
         new=$(served)
         test "$new" != "$old"
-        on_b virsh migrate --live --p2p --tls guest qemu://a/system
+        on_b virsh migrate --live --p2p --tls --parallel guest qemu://a/system
         echo "on a: $(virsh domstate guest)"
         test -z "$(find /etc/pki /etc/twinsite -type f -perm -o=r -exec grep -l 'PRIVATE KEY' {} +)"
     )sh");
