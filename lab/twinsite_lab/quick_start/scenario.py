@@ -78,6 +78,7 @@ class Events:
 
     def lun_move(self) -> None:
         self.hosts.type("twinsite move lun")
+        self.hosts.type("twinsite sync")
         self.wait_until_home()
         self.hosts.type("crm_resource --clear")
 
