@@ -130,6 +130,9 @@ function(twinsite_test name)
   if(NOT ARG_TIMEOUT)
     set(ARG_TIMEOUT 60)
   endif()
+  if(TWINSITE_SANITIZE) # the same tests take several times as long
+    math(EXPR ARG_TIMEOUT "${ARG_TIMEOUT} * 5")
+  endif()
   # Services and nodes are slow beside each other: one such test at a time (ctest -j).
   # They form the longest queue, so COST starts them first. With OWN_LOCK a program's tests exclude only each other.
   if(ARG_OWN_LOCK)
