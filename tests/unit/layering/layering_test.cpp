@@ -65,8 +65,8 @@ const std::map<std::string_view, Names> site_headers{
     {"status", {"site_map", "vm_list"}},
     {"check", {"check", "domain_check"}},
     {"change",
-     {"addition", "change", "disk_move", "domain_edit", "drain", "go_live", "move", "resolve",
-      "xml_patch"}},
+     {"addition", "change", "disk_move", "domain_edit", "drain", "go_live", "move", "preserved",
+      "resolve", "xml_patch"}},
     {"importing", {"import"}},
 };
 
