@@ -109,8 +109,8 @@ std::string overview(const Report& report) {
         }
     }
     return "<h2>Impact of each event</h2>" + by_policy(report, "event", titles, outcome) +
-           "<h2>The worst pause of each VM</h2><p>Operator actions and repairs take seconds in a "
-           "rehearsal. Add your own response times.</p>" +
+           "<h2>The worst pause of each VM</h2><p>Here operators and repairs come within "
+           "seconds. Add the time that yours take.</p>" +
            by_policy(report, "VM", {vms.begin(), vms.end()}, worst_pause);
 }
 
@@ -182,7 +182,9 @@ std::string to_html(const Report& report) {
     const std::string title = "Disaster rehearsal of " + report.cluster;
     std::string html =
         fmt::format(R"(<!DOCTYPE html><html lang="en"><head><meta charset="utf-8">)"
-                    R"(<meta name="viewport" content="width=device-width,initial-scale=1">){}<style>{}</style></head><body><main>{}{}<p>Run on {} in {:.0f} minutes, on a small copy of the cluster.</p>\n{}",
+                    R"(<meta name="viewport" content="width=device-width,initial-scale=1">)"
+                    "{}<style>{}</style></head><body><main>{}{}"
+                    "<p>Run on {} in {:.0f} minutes, on a small copy of the cluster.</p>\n{}",
                     element("title", title), style, element("h1", title),
                     element("p", report.verdict(), report.passed() ? "ok" : "bad"),
                     escape_markup(report.date), report.seconds / 60, overview(report));

@@ -46,11 +46,12 @@ TEST(Text, what_steers_a_terminal_or_is_no_character_becomes_a_question_mark) {
     EXPECT_EQ(printable("grün ✓ 文 𐍈"), "grün ✓ 文 𐍈");
     for (const char* evil : {"\x1b", "\x7f", "\xc2\x9b", "\xe2\x80\xae", "\xe2\x81\xa6",
                              "\xe2\x80\xa8", "\xef\xbb\xbf", "\xef\xbf\xbf", "\xf3\xa0\x81\x81"}) {
-        EXPECT_EQ(printable(std::string("a") + evil + "b"), "a?b") << testing::PrintToString(evil);
+        EXPECT_EQ(printable(std::string("a") + evil + "b"), "a?b")
+            << ::testing::PrintToString(evil);
     }
     for (const char* broken : {"\xc3", "\xe2\x82", "\xff", "\x80"}) {
         const std::string shown = printable(std::string("a") + broken);
-        EXPECT_EQ(shown.substr(0, 2), "a?") << testing::PrintToString(broken);
+        EXPECT_EQ(shown.substr(0, 2), "a?") << ::testing::PrintToString(broken);
         EXPECT_EQ(shown.find_first_not_of("a?"), std::string::npos);
     }
     // Longer than needed, a surrogate, beyond Unicode.
