@@ -67,16 +67,14 @@ TEST_F(VolumeCommands, a_disk_joins_a_lun_that_serves_and_leaves_it) {
 }
 
 TEST_F(VolumeCommands, a_disk_with_data_between_the_samples_is_erased_only_when_named) {
-    const std::string said = run(R"(
+    const std::string said = run(R"sh(
         for each in /dev /nodes/rz2-a; do cp -a /dev/disk-of-all $each/vg0/red_data; done
         echo payroll | dd of=/dev/disk-of-all bs=4k seek=25 conv=fsync status=none
-        twinsite $add 2>&1; echo "found $(grep -c payroll /var/disk) $(grep -c red_data /etc/twinsite/topology.json)" twinsite
-                                         $add-- use -
-                                     disk = rz{1, 2} - a
-                                 : / dev / vg0 / red_data > / out;
-                                 echo "left $(grep -c payroll /var/disk)"; show) ");
-        EXPECT_THAT(
-            said, HasSubstr("--use-disk rz1-a:/dev/vg0/red_data\nfound 1 0\nleft 0\n" + with_data));
+        twinsite $add 2>&1; echo "found $(grep -c payroll /var/disk) $(grep -c red_data /etc/twinsite/topology.json)"
+        twinsite $add --use-disk=rz{1,2}-a:/dev/vg0/red_data >/out
+        echo "left $(grep -c payroll /var/disk)"; show)sh");
+    EXPECT_THAT(said,
+                HasSubstr("--use-disk rz1-a:/dev/vg0/red_data\nfound 1 0\nleft 0\n" + with_data));
 }
 
 TEST_F(VolumeCommands, a_volume_that_another_node_uses_is_not_removed) {
