@@ -88,7 +88,7 @@ TEST_F(VmCommands, bad_input_is_refused_before_anything_is_written) {
         refuses 'with a unit' $new image.raw --memory 4096
         refuses 'not an OpenSSH public key' $new image.raw --ssh-key key
         refuses '^twinsite: .*rosa' --like rot --lun red/rosa --image image.raw
-        refuses br7 --site rz1 --memory 16M --bridge br7 --image image.raw
+        refuses 'no bridge br7' --site rz1 --memory 16M --bridge br7 --image image.raw
         cp -a /dev/disk-of-all /nodes/rz2-a/vg0/red_db
         refuses 'red_db already exists on rz2-a' $new image.raw
         rm /nodes/rz2-a/vg0/red_db
