@@ -119,7 +119,7 @@ deploy::Errand virt_install_request(const AddVmOptions& add, const site::Platfor
         "--machine=" + platform.machine,
         // For a network disk, virt-install neither opens storage nor defines a pool.
         "--disk=source.protocol=iscsi,source.name=volume/0,source.host.name=localhost",
-        "--graphics=vnc,listen=socket", "--console=pty",
+        "--graphics=vnc,listen=socket", "--console=pty", "--memballoon=none",
         "--channel=unix,target.type=virtio,target.name=org.qemu.guest_agent.0"};
     for (const std::string& bridge : add.bridges) {
         argv.push_back("--network=bridge=" + bridge);
