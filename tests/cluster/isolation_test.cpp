@@ -18,7 +18,7 @@ namespace {
 using std::chrono::seconds;
 
 /// Under keep-home writes wait until Corosync has settled: 5.8 s by design
-/// (docs/admin/isolation.md, Times). The mirrors know sooner that they are alone.
+/// (docs/admin/speed.md, Timeouts). The mirrors know sooner that they are alone.
 constexpr seconds pause_in_a_cut{8};
 
 /// The number behind WORDS in TEXT; 0 without it.

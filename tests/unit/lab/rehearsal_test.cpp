@@ -157,9 +157,9 @@ TEST_F(Rehearsal, what_a_silent_node_has_is_unknown) {
     Observation seen = at_home();
     seen.silent = {"rz2-a"};
     seen.guests["blau"].writes = false;
-    EXPECT_THAT(surprises(seen), ElementsAre("LUN red unknown: rz2-a does not answer",
-                                             "LUN blue unknown: rz2-a does not answer",
-                                             "VM blau unknown: rz2-a does not answer"));
+    EXPECT_THAT(surprises(seen), ElementsAre("LUN red unknown: rz2-a is unreachable",
+                                             "LUN blue unknown: rz2-a is unreachable",
+                                             "VM blau unknown: rz2-a is unreachable"));
 }
 
 TEST_F(Rehearsal, a_timeline_tells_pauses_moves_and_restarts_apart) {
