@@ -46,7 +46,8 @@ TEST_F(Takeover, apply_refuses_while_the_old_resource_is_there) {
     const auto run = script("crm_simulate -x cib.xml -L; twinsite apply --yes; echo rc $?");
     EXPECT_THAT(run.out, HasSubstr("Started rz1-a")) << run.err;
     EXPECT_THAT(run.out, HasSubstr("rc 1"));
-    EXPECT_THAT(run.err, HasSubstr("\"theirs\" runs the domain /etc/twinsite/vm/rot.xml already"));
+    EXPECT_THAT(run.err,
+                HasSubstr("\"theirs\" already manages the domain /etc/twinsite/vm/rot.xml"));
 }
 
 TEST_F(Takeover, nothing_is_stopped_or_started_in_maintenance_mode) {

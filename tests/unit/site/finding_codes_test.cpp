@@ -67,7 +67,7 @@ Codes known_codes() {
 TEST(FindingCodes, are_all_that_is_emitted) {
     const std::string code = sources("lib", "finding_kinds.cpp") + sources("cli", "");
     Codes emitted;
-    collect(emitted, code, "\"([a-z]+(-[a-z]+)+)\",\\s*(site::)?Severity::", 1);
+    collect(emitted, code, "\"([a-z]+(-[a-z]+)+)\",\\s*(\\w+ \\? )?(site::)?Severity::", 1);
     collect(emitted, code, "add\\(\\s*\"([a-z]+(-[a-z]+)+)\",", 1);
     EXPECT_EQ(emitted, known_codes());
 }

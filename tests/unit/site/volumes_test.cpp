@@ -148,7 +148,7 @@ TEST(Volumes, of_others_are_no_disks_of_a_vm) {
     EXPECT_THAT(findings("3")[0].problem,
                 HasSubstr("rot opens red/data, but the topology gives it red/rot: two guests"));
     ASSERT_EQ(findings("0").size(), 1U);
-    EXPECT_THAT(findings("0")[0].problem, HasSubstr("none of its LUNs (red/rot)"));
+    EXPECT_THAT(findings("0")[0].problem, HasSubstr("not one of its LUNs (red/rot)"));
 }
 
 TEST(Volumes, are_found_in_a_cluster_that_has_them) {

@@ -51,7 +51,7 @@ TEST(KeepHome, does_not_go_with_a_witness) {
     Topology topology = example_topology();
     topology.witness = "192.0.2.9";
     EXPECT_THAT(problem(topology, "isolation-policy-incomplete", "/witness"),
-                HasSubstr("has 3 of 5 votes"));
+                HasSubstr("has quorum with 3 of 5 votes"));
     Topology converged = testing::converged_topology();
     std::erase_if(converged.luns, [](const Lun& lun) { return !lun.converged(); });
     converged.witness = "192.0.2.9";
