@@ -244,7 +244,7 @@ TEST_F(ByHand, whatever_has_no_place_is_listed_by_its_id) {
         {"l_ping", "node attribute \"pingd\""},
         {"l_fs_not", "keeps its resource away from a node"},
         {"c_apart", "keeps two resources apart"},
-        {"t_files_ticket", "no rsc_ticket"}};
+        {"t_files_ticket", "does not support rsc_ticket"}};
     for (const auto& [where, what] : expected) {
         EXPECT_THAT(findings[where], HasSubstr("import-not-placed")) << where;
         EXPECT_THAT(findings[where], HasSubstr(what)) << where;
@@ -356,7 +356,7 @@ TEST_F(Import, bad_input_is_a_sentence_and_exit_2) {
     const std::map<std::string, std::string> cases{
         {"", "not well-formed XML"},
         {"<cib", "not well-formed XML"},
-        {"<html/>", "no CIB"},
+        {"<html/>", "not a CIB"},
         {"<cib validate-with=\"pacemaker-3.9\"/>", "no configuration with nodes and resources"},
         {hand_written_with("pacemaker-3.9", "pacemaker-0.6"), "\"pacemaker-0.6\" is too old"},
         {hand_written_with("pacemaker-3.9", "none"), "\"none\" is not understood"},

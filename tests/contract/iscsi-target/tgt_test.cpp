@@ -247,7 +247,8 @@ TEST_F(Tgt, one_image_is_not_exported_twice) {
                                      "act start; OCF_RESKEY_luns=1=/tmp/b.img act start");
     EXPECT_THAT(out, HasSubstr("start=1\nstart=0\nstart=1\nstart=0\n"));
     EXPECT_THAT(out, HasSubstr("LUN 1 and 2 use the same storage: /tmp/alias.img"));
-    EXPECT_THAT(out, HasSubstr("LUN 1: /tmp/alias.img is exported by iqn.2026-11.example:red"));
+    EXPECT_THAT(out,
+                HasSubstr("LUN 1: /tmp/alias.img is already exported by iqn.2026-11.example:red"));
 }
 
 TEST_F(Tgt, killed_at_every_request_it_is_made_good_by_stop_and_by_start) {

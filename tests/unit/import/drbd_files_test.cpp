@@ -240,7 +240,8 @@ TEST(DrbdFile, of_two_nodes_that_differ_is_not_mixed) {
     cluster.sources.drbd.push_back(cluster.sources.drbd.front());
     EXPECT_THAT(findings_about(cluster.import(), "--drbd"), IsEmpty());
     cluster.sources.drbd.back().text = "resource r0 { protocol A; " + plain + hosts + " }";
-    EXPECT_THAT(findings_about(cluster.import(), "--drbd"), HasSubstr("r0 twice"));
+    EXPECT_THAT(findings_about(cluster.import(), "--drbd"),
+                HasSubstr("r0 has two different definitions"));
 }
 
 TEST(DrbdFile, is_for_one_version_or_says_so) {

@@ -113,7 +113,7 @@ TEST(Home, needs_to_know_where_nodes_stand) {
     }
     const Imported imported = cluster.import();
     EXPECT_THAT(findings_about(imported, "/sites"), HasSubstr("are in 0 sites"));
-    EXPECT_THAT(findings_about(imported, "/nodes/a1/site"), HasSubstr("cannot be derived"));
+    EXPECT_THAT(findings_about(imported, "/nodes/a1/site"), HasSubstr("its site is unknown"));
 }
 
 TEST(Home, is_not_where_the_other_copy_is_wanted) {

@@ -108,12 +108,13 @@ TEST(ClusterOptions, decide_the_isolation_by_both_of_its_names) {
 
 TEST(ClusterOptions, are_known_by_their_newer_names) {
     Cluster cluster;
-    cluster.properties = {
-        {"no-quorum-policy", "freeze"}, {"fencing-enabled", "false"}, {"fencing-timeout", "150s"}};
+    cluster.properties = {{"no-quorum-policy", "freeze"},
+                          {"fencing-enabled", "false"},
+                          {"fencing-watchdog-timeout", "150s"}};
     const Imported imported = cluster.import();
     EXPECT_THAT(findings_about(imported, "stonith-enabled"), HasSubstr("disabled"));
     EXPECT_THAT(findings_about(imported, "cluster options"),
-                HasSubstr("changes stonith-timeout from 150s"));
+                HasSubstr("changes stonith-watchdog-timeout from 150s"));
 }
 
 TEST(ClusterOptions, of_an_opt_in_cluster_are_in_the_way) {
