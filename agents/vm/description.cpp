@@ -272,15 +272,19 @@ void migration_speed_parameters(ParameterTable& table, Settings& settings) {
                .default_value = "0",
                .reloadable = true,
                .high = 1000000});
-    table.add(settings.migration.connections,
-              {.name = "migration_connections",
-               .type = Type::integer,
-               .shortdesc = "Parallel connections of a live migration",
-               .longdesc = "Number of connections used to transfer the guest's memory.",
-               .default_value = "1",
-               .reloadable = true,
-               .low = 1,
-               .high = 255});
+    table.add(
+        settings.migration.connections,
+        {.name = "migration_connections",
+         .type = Type::integer,
+         .shortdesc = "Parallel connections of a live migration",
+         .longdesc =
+             "Number of connections used to transfer the guest's memory. By default, the agent "
+             "uses two for a qemu migration with migration_tls and neither post-copy nor "
+             "compression, and one otherwise. With GnuTLS before 3.8.11, qemu can crash "
+             "after sending about 64 GB over a single TLS connection.",
+         .reloadable = true,
+         .low = 1,
+         .high = 255});
     table.add(
         settings.migration.compression,
         {.name = "migration_compression",

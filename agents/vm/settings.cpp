@@ -133,6 +133,15 @@ Status check(const Settings& settings) {
     return {};
 }
 
+/// Parallel connections avoid a crash in GnuTLS's TLS 1.3 rekeying. Only qemu supports them, and
+/// not with post-copy or with every compression method.
+unsigned default_migration_connections(const Settings& settings) {
+    const MigrationSettings& migration = settings.migration;
+    const bool parallel = migration.tls && !migration.post_copy && migration.compression.empty() &&
+                          settings.hypervisor.starts_with("qemu");
+    return parallel ? 2U : 1U;
+}
+
 MigrationRoute route_of(const MigrationSettings& migration) {
     return {migration.transport, migration.user, migration.network_suffix};
 }
@@ -176,6 +185,9 @@ Result<Settings> read_settings(const ocf::Request& request) {
     settings.save_config |= settings.sync_config;
     if (settings.migration.compression == "none") {
         settings.migration.compression.clear();
+    }
+    if (!values.is_set("migration_connections")) {
+        settings.migration.connections = default_migration_connections(settings);
     }
     if (!values.boolean("autoset_utilization_cpu")) {
         settings.utilization.cpu_key.clear();

@@ -17,6 +17,25 @@ Settings with(std::string uri, MigrationSettings migration) {
     return settings;
 }
 
+TEST(MigrationConnections, default_to_two_with_tls_where_that_is_supported) {
+    const auto connections_with = [](const std::string& name, const std::string& value) {
+        ocf::Environment environment{{"OCF_RESOURCE_INSTANCE", "vm_rot"},
+                                     {"OCF_RESKEY_config", "/etc/twinsite/vm/rot.xml"},
+                                     {"OCF_RESKEY_migration_tls", "true"}};
+        environment["OCF_RESKEY_" + name] = value;
+        const auto request =
+            ocf::parse_request(description(), "migrate_to", environment, SystemClock());
+        return read_settings(request.value()).value().migration.connections;
+    };
+    EXPECT_EQ(connections_with("migration_tls", "true"), 2U);
+    EXPECT_EQ(connections_with("migration_tls", "false"), 1U);
+    EXPECT_EQ(connections_with("migration_connections", "1"), 1U);
+    EXPECT_EQ(connections_with("migration_connections", "4"), 4U);
+    EXPECT_EQ(connections_with("migration_postcopy", "true"), 1U);
+    EXPECT_EQ(connections_with("migration_compression", "xbzrle"), 1U);
+    EXPECT_EQ(connections_with("hypervisor", "xen:///system"), 1U);
+}
+
 TEST(Settings, the_targets_uris_follow_from_what_is_set) {
     struct Row {
         Settings settings;
