@@ -76,11 +76,12 @@ protected:
 };
 
 TEST_F(Domains, a_disk_overlaps_under_each_of_its_names) {
+    const std::string without_number =
+        "<disk device='lun'><source protocol='iscsi' name='iqn.2026-11.example:red'/></disk>";
     for (const std::string& other : std::vector<std::string>{
              red_disk(), red_disk("<shareable/>"), red_slice(512, 512), block_disk(wwn),
              block_disk(wwn + "-part1"), block_disk("/dev/drbd0"), block_disk("/dev/mapper/mpatha"),
-             "<disk device='lun'><source protocol='iscsi' "
-             "name='iqn.2026-11.example:red'/></disk>"}) {
+             without_number}) {
         EXPECT_EQ(together(domain_with(red_disk()), domain_with(other)), "vm-disks-overlap")
             << other;
     }
