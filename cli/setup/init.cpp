@@ -85,8 +85,9 @@ deploy::ResolvedNames resolve_host_names(const site::Topology& topology) {
         for (const std::string_view line : lines(output)) {
             ips.emplace_back(line.substr(0, line.find(' ')));
         }
-        std::ranges::stable_partition(
-            ips, [](const std::string& ip) { return ip.find(':') == std::string::npos; });
+        std::stable_partition(ips.begin(), ips.end(), [](const std::string& ip) {
+            return ip.find(':') == std::string::npos;
+        });
     }
     return resolved;
 }
