@@ -16,7 +16,7 @@ GUEST = "db"
 VM = f"vm_{GUEST}"
 TARGET = "target_rz1"
 NEW_HOME = "rz2"
-RECOVERY = 600  # seconds; an emulated guest needs more than a minute to boot
+RECOVERY = 600  # seconds; an emulated guest can take minutes to boot on a busy machine
 PARTITION = 30  # seconds during which the guest must work without the other site
 
 
