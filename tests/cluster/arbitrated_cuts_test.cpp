@@ -82,15 +82,13 @@ EventResult corosync_alone_is_cut(Stage& stage) {
 
 EventResult flaps(Stage& stage) {
     Story story(stage);
-    const auto before = boots(stage);
     for (const int down : {1, 3, 5, 7, 9}) {
         story.must(story.lab().cut(), "cut");
         pass(story, seconds(down));
         story.must(story.lab().join(), "join");
         pass(story, seconds(3));
     }
-    return end_with_known_defect(story, before, stage.plan().node_names,
-                                 stage.plan().guest_names());
+    return story.end();
 }
 
 EventResult one_way(Stage& stage) {
