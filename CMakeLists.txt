@@ -21,9 +21,10 @@ find_package(fmt 9 REQUIRED)
 find_package(tl-expected REQUIRED)
 find_package(nlohmann_json 3.11 REQUIRED)
 
-foreach(folder base log xml initiator process attrd daemon block quorum arbiter http witness config hypervisor target mirror network power
-        cluster site deploy backup)
-  add_subdirectory(lib/${folder})
+file(GLOB libraries CONFIGURE_DEPENDS lib/*/CMakeLists.txt)
+foreach(library ${libraries})
+  cmake_path(GET library PARENT_PATH directory)
+  add_subdirectory(${directory})
 endforeach()
 add_subdirectory(ocf)
 foreach(agent vm mirror iscsi-target vip alert)
@@ -38,10 +39,6 @@ add_subdirectory(cli)
 add_subdirectory(share/man)
 if(TWINSITE_TESTS OR TWINSITE_INSTALL_LAB)
   add_subdirectory(lab)
-  # The scenario drivers spend their time waiting for nodes, so a fast build matters more than fast code.
-  foreach(driver lab_scenario lab_campaign lab_rehearsal demo campaign rehearse)
-    target_compile_options(twinsite_${driver} PRIVATE "$<$<CONFIG:RelWithDebInfo>:-Og;-Wno-error=maybe-uninitialized>")
-  endforeach()
 endif()
 
 # What the lab needs: everything that is installed, and the lab's own programs. No test, and not the two that have verbs

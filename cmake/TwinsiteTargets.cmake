@@ -54,6 +54,8 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL GNU AND NOT CMAKE_DISABLE_PRECOMPILE_HEADERS)
   target_compile_options(twinsite_options INTERFACE -fpch-preprocess -Wno-stringop-overread -Wno-array-bounds
                                                     -Wno-stringop-overflow)
 endif()
+# GCC's garbage collector starts at 128 MiB, which nearly every file exceeds.
+target_compile_options(twinsite_options INTERFACE $<$<CXX_COMPILER_ID:GNU>:--param=ggc-min-heapsize=786432>)
 add_library(twinsite_headers OBJECT cmake/headers.cpp)
 target_link_libraries(twinsite_headers PRIVATE twinsite_options tl::expected fmt::fmt)
 target_precompile_headers(twinsite_headers PRIVATE ${TWINSITE_USUAL_HEADERS})
