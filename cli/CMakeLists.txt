@@ -1,5 +1,6 @@
 find_package(CLI11 REQUIRED)
 file(GLOB_RECURSE sources CONFIGURE_DEPENDS *.cpp)
+list(FILTER sources EXCLUDE REGEX "/cli/(commands|frontend)/")
 twinsite_program(
   twinsite OUTPUT twinsite DESTINATION ${CMAKE_INSTALL_BINDIR}
   SOURCES ${sources}
