@@ -19,8 +19,16 @@ struct Finding {
     std::string remedy;  ///< one sentence
 };
 
-/// Errors first, then warnings, then notices; otherwise the order they were found in.
+/// Outages first, then other errors, warnings and notices; otherwise the order they were found in.
 void sort_findings(std::vector<Finding>& findings);
+
+/// The worst of a list of findings. Notices leave it at `ok`.
+enum class ClusterVerdict { ok, warning, error, outage };
+std::string_view to_string(ClusterVerdict verdict);
+ClusterVerdict verdict_of(std::span<const Finding> findings);
+
+/// Whether FINDING says that a VM or LUN is out of service, or may be.
+bool is_outage(const Finding& finding);
 
 // What each finding code means, for people who met one and for the page of the docs.
 

@@ -29,6 +29,7 @@ struct NodeEntry {
     const Node* node = nullptr;
     std::string state; ///< online, OFFLINE, UNCLEAN, standby ...
     std::int64_t used_mib = 0;
+    bool planned = false; ///< an administrator has put it in standby or maintenance, or drained it
 };
 
 struct CopyEntry {
@@ -51,6 +52,9 @@ struct LunEntry {
     /// When both copies were compared last, in seconds since 1970.
     std::optional<std::int64_t> verified{};
     bool tiebreaker_missing = false; ///< it has one, and the mirror is not known to run there
+    bool disabled = false;           ///< by an administrator
+    std::string degraded{};          ///< an agent's reason; "" for none
+    std::string outage{};            ///< from assess(): why it is out of service; "" if it is not
 };
 
 struct VmEntry {
@@ -58,8 +62,13 @@ struct VmEntry {
     Place place = Place::stopped;
     std::string node;
     std::string site;
-    bool apart = false; ///< not in the site of its LUN
-    std::string fault;  ///< failed, blocked, what is pending; "" for none
+    bool apart = false;     ///< not in the site of its LUN
+    std::string fault;      ///< failed, blocked, what is pending; "" for none
+    bool disabled = false;  ///< by an administrator
+    std::string degraded{}; ///< the agent's reason; "" for none
+    std::string outage{};   ///< from assess(): why it is out of service; "" if it is not
+    /// When its last good backup was made, in seconds since 1970.
+    std::optional<std::int64_t> backed_up{};
 };
 
 struct SiteMap {

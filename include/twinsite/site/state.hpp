@@ -25,6 +25,15 @@ struct Instance {
     bool promoted = false;
 };
 
+/// An action that failed or reported a degraded state, from Pacemaker's operation history.
+struct FailedAction {
+    std::string node;
+    std::string action;    ///< start, monitor ...
+    std::string reason;    ///< the agent's exit reason, or else the meaning of its exit code
+    bool degraded = false; ///< the resource stayed active
+    bool current = false;  ///< no later result on that node supersedes it
+};
+
 /// One resource that can run: a primitive, or a clone with all its instances.
 struct ResourceState {
     std::string id; ///< vm_rot, address_red, mirror_red (without the instance number)
@@ -32,7 +41,10 @@ struct ResourceState {
     bool failed = false;
     bool managed = true;
     bool blocked = false;
-    std::string pending; ///< what is going on now: Starting, Migrating ...; "" for nothing
+    std::string pending;    ///< what is going on now: Starting, Migrating ...; "" for nothing
+    bool disabled = false;  ///< its target-role keeps it stopped or unpromoted
+    bool migrating = false; ///< a live migration has not finished on its source
+    std::vector<FailedAction> failures{}; ///< the last one on each node
 
     [[nodiscard]] std::string_view promoted_on() const;
 };
