@@ -76,6 +76,19 @@ public:
         return all;
     }
 
+    /// The next character from AT on that is neither white space nor part of a comment.
+    std::size_t next_token(std::size_t at) {
+        at_ = at;
+        skip_blanks();
+        return at_;
+    }
+
+    /// The start of the next line, if only comments follow AT on its own.
+    std::optional<std::size_t> next_line(std::size_t at) {
+        at_ = at;
+        return skip_blanks(" \t\r") && text_[at_] == '\n' ? std::optional(at_ + 1) : std::nullopt;
+    }
+
 private:
     std::string_view text_;
     std::size_t at_ = 0;
@@ -86,15 +99,14 @@ private:
         return {at_, text_.size()};
     }
 
-    bool skip_blanks() {
+    bool skip_blanks(std::string_view blanks = " \t\r\n") {
         while (at_ < text_.size()) {
             if (text_.substr(at_).starts_with("//")) {
                 at_ = std::min(text_.find('\n', at_), text_.size());
             } else if (text_.substr(at_).starts_with("/*")) {
                 const std::size_t end = text_.find("*/", at_ + 2);
                 at_ = end == std::string_view::npos ? text_.size() : end + 2;
-            } else if (text_[at_] == ' ' || text_[at_] == '\t' || text_[at_] == '\n' ||
-                       text_[at_] == '\r') {
+            } else if (blanks.find(text_[at_]) != std::string_view::npos) {
                 ++at_;
             } else {
                 return true;
@@ -176,6 +188,25 @@ std::string with_new(std::string_view text, Range object, const std::vector<Memb
                        indent, member, text.substr(*end));
 }
 
+/// The lines of MEMBER, with the comments beside and directly above it. AFTER: the end of the token
+/// before it. Nothing if it shares a line with other tokens.
+std::optional<Range> own_lines(std::string_view text, std::size_t after, Range member) {
+    Scanner scanner(text);
+    auto line = scanner.next_line(after);
+    const auto end = scanner.next_line(member.to);
+    if (!line || !end) {
+        return std::nullopt;
+    }
+    std::size_t from = *line;
+    while (const auto next = scanner.next_line(*line)) {
+        if (trim(text.substr(*line, *next - *line)).empty()) {
+            from = *next; // a comment above an empty line is a heading
+        }
+        line = next;
+    }
+    return Range{from, *end};
+}
+
 } // namespace
 
 Result<std::string> set_string(std::string_view text, Path path, std::string_view value) {
@@ -218,12 +249,20 @@ Result<std::string> remove_member(std::string_view text, Path path) {
     const auto member = std::find_if(members.begin(), members.end(), [&](const Member& each) {
         return each.value.from == value->from;
     });
-    if (member + 1 != members.end()) {
-        // With what stands between it and the next: its comma.
-        return replaced(text, {member->key.from, (member + 1)->key.from}, "");
+    const bool first = member == members.begin();
+    const bool last = member + 1 == members.end();
+    // The brace or comma before it.
+    const std::size_t opener = first ? object->from : scanner.next_token((member - 1)->value.to);
+    Range gone{member->key.from, last ? value->to : scanner.next_token(value->to) + 1};
+    if (const auto whole = own_lines(text, opener + 1, gone)) {
+        gone = *whole;
+    } else if (last) {
+        gone.from = text.find_last_not_of(" \t", gone.from - 1) + 1;
+    } else {
+        gone.to = text.find_first_not_of(" \t", gone.to);
     }
-    const std::size_t from = member == members.begin() ? member->key.from : (member - 1)->value.to;
-    return replaced(text, {from, member->value.to}, "");
+    const std::string rest = replaced(text, gone, "");
+    return last && !first ? replaced(rest, {opener, opener + 1}, "") : rest;
 }
 
 } // namespace twinsite::config

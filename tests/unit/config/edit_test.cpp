@@ -66,6 +66,21 @@ TEST(Edit, takes_a_member_out_with_its_comma) {
     EXPECT_EQ(without(R"({"a": 1})", {"b"}), "none");
 }
 
+TEST(Edit, a_removal_takes_only_its_own_comments) {
+    const std::string head = "{ // all\n  // heading\n\n";
+    const std::string a = "  // above a\n  \"a\": 1, // beside a\n";
+    const std::string b = "  /* above,\n\n  b */\r\n  \"b\": 2, /* beside b */\r\n";
+    const std::string c = "  // above c\n  \"c\": 3 // beside c\n";
+    const std::string tail = "  // end\n}";
+    EXPECT_EQ(without(head + a + b + c + tail, {"a"}), head + b + c + tail);
+    EXPECT_EQ(without(head + a + b + c + tail, {"b"}), head + a + c + tail);
+    EXPECT_EQ(without(head + a + c + tail, {"c"}),
+              head + "  // above a\n  \"a\": 1 // beside a\n" + tail);
+    EXPECT_EQ(without(head + c + tail, {"c"}), head + tail);
+    EXPECT_EQ(without("{\"a\": 1, /* b */ \"b\": 2}", {"a"}), "{/* b */ \"b\": 2}");
+    EXPECT_EQ(without("{\"a\": 1, // a\n \"b\": 2}", {"b"}), "{\"a\": 1 // a\n}");
+}
+
 /// Whatever is added and taken out again, the rest of the file says what it said.
 TEST(Edit, keeps_the_example_a_topology) {
     const std::string text = twinsite::testing::example_text();
