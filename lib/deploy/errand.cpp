@@ -4,6 +4,7 @@
 #include <twinsite/base/file.hpp>
 #include <twinsite/base/text.hpp>
 #include <twinsite/deploy/errand.hpp>
+#include <twinsite/deploy/generations.hpp>
 #include <twinsite/deploy/session.hpp>
 
 #include <fmt/format.h>
@@ -53,6 +54,11 @@ Status write(const NodeFile& file) {
     }
     if (std::error_code ignored; !std::filesystem::exists(path.parent_path(), ignored)) {
         TRY(make_state_folder(path.parent_path())); // whatever the umask, QEMU must get through
+    }
+    TRY(file.origin == Origin::other ? Status() : keep_earlier_version(file.path));
+    if (std::error_code ignored;
+        file.origin == Origin::copied && is_symlink(path, ignored) && exists(path, ignored)) {
+        return rewrite_file(path, file.content);
     }
     return file.group.empty() ? replace_file(path, file.content, file.mode) : write_for_group(file);
 }
@@ -177,16 +183,22 @@ Result<Answer> send(const Errand& errand, const std::string& node, const std::st
 
 // The library finds these by the namespace of their argument.
 
+NLOHMANN_JSON_SERIALIZE_ENUM(Origin, {{Origin::other, "other"},
+                                      {Origin::rendered, "rendered"},
+                                      {Origin::copied, "copied"}})
+
 void to_json(Json& json, const NodeFile& file) {
     json = {{"path", file.path},
             {"mode", file.mode},
             {"group", file.group},
+            {"origin", file.origin},
             {"content", to_hex(file.content)}};
 }
 void from_json(const Json& json, NodeFile& file) {
     json.at("path").get_to(file.path);
     json.at("mode").get_to(file.mode);
     file.group = json.value("group", "");
+    file.origin = json.value("origin", Origin::other);
     file.content = from_hex(json.at("content"));
 }
 
@@ -223,11 +235,13 @@ NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(Questions, disks, mirrors, addre
                                                 watchdog, hypervisors, inventory, pools, libvirt)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(DiskReport, device, size_mib, holds, blank, missing, error)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(MirrorReport, name, copy, promoted, error)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(FileState, digest, modified_ms)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(ReachReport, address, error)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(NodeReport, name, system, versions, time_ms, zone, memory_mib,
                                    watchdog, cluster_runs, sample_cluster, cluster, cluster_error,
                                    connected, qdevice_certificates, disks, mirrors, reach,
-                                   migration_error, differing, inventory, libvirt, protocol)
+                                   migration_error, differing, inventory, libvirt, protocol, files,
+                                   generations)
 
 std::string to_text(const Errand& errand, std::string_view version) {
     Json json{{"twinsite", protocol_1_version},
@@ -283,8 +297,12 @@ Result<Answer> parse_answer(std::string_view text) {
                             : static_cast<ErrorKind>(kind - error_kinds.begin()),
                         error.at("message"));
         }
-        Json report{{"inventory", Inventory()}, {"libvirt", LibvirtReport()}, {"protocol", 1}};
-        report.update(json.at("report")); // protocol 1 lacks these three
+        Json report{{"inventory", Inventory()},
+                    {"libvirt", LibvirtReport()},
+                    {"protocol", 1},
+                    {"files", Json::object()},
+                    {"generations", ""}};
+        report.update(json.at("report")); // earlier releases lack these
         report["protocol"] = std::min(report["protocol"].get<int>(), newest_protocol);
         return Answer{
             .output = {.exit_code = json.at("exit"), .out = json.at("out"), .err = json.at("err")},

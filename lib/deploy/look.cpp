@@ -7,6 +7,7 @@
 #include <twinsite/base/file.hpp>
 #include <twinsite/base/handle.hpp>
 #include <twinsite/base/text.hpp>
+#include <twinsite/deploy/generations.hpp>
 #include <twinsite/deploy/new_host.hpp>
 #include <twinsite/deploy/node_files.hpp>
 
@@ -63,9 +64,24 @@ std::string value_in(const char* file, std::string_view key) {
     return {};
 }
 
-bool same_content(const NodeFile& file) {
-    const auto there = read_file(file.path, std::max(default_file_limit, file.content.size() + 1));
-    return there && *there == file.content;
+void compare_files(const std::vector<NodeFile>& files, NodeReport& report) {
+    for (const NodeFile& file : files) {
+        const auto there = read_file(file.path, largest_node_file);
+        if (!there || *there != file.content) {
+            report.differing.push_back(file.path);
+        }
+        struct stat status {};
+        if (there && file.origin == Origin::copied && ::stat(file.path.c_str(), &status) == 0) {
+            report.files[file.path] = {content_digest(*there),
+                                       status.st_mtim.tv_sec * 1000 +
+                                           status.st_mtim.tv_nsec / 1'000'000};
+        }
+    }
+    if (std::ranges::count(files, Origin::copied, &NodeFile::origin) > 0) {
+        const auto record = read_file(generations_file, largest_node_file);
+        const bool missing = !record && record.error().kind == ErrorKind::not_found;
+        report.generations = record.value_or(missing ? "" : "unreadable");
+    }
 }
 
 /// The network card over which ADDRESS is reached; "" when there is no way.
@@ -306,11 +322,7 @@ NodeReport look(const Questions& questions, process::CommandRunner& runner, Cloc
         report.reach.push_back(look_for(address, runner, clock));
     }
     report.migration_error = try_hypervisors(questions.hypervisors, runner, clock);
-    for (const NodeFile& file : questions.files) {
-        if (!same_content(file)) {
-            report.differing.push_back(file.path);
-        }
-    }
+    compare_files(questions.files, report);
     if (questions.inventory) {
         report.inventory = take_inventory(questions.pools, runner, clock);
     }

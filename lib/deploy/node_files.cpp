@@ -32,13 +32,19 @@ std::set<std::string> secrets_of(const site::Topology& topology, const site::Nod
     return files;
 }
 
-Status copy(std::vector<NodeFile>& files, const std::string& path, unsigned mode,
-            const std::string& of) {
-    auto content = read_file(path);
+Result<std::string> read_source(const Sources& sources, const std::string& path,
+                                std::size_t limit = default_file_limit) {
+    return sources.pending.contains(path) ? sources.pending.at(path) : read_file(path, limit);
+}
+
+Status copy(std::vector<NodeFile>& files, const Sources& sources, const std::string& path,
+            unsigned mode, const std::string& of) {
+    auto content = read_source(sources, path);
     if (!content) {
         return fail(content.error().in(fmt::format("{} must be on this host", of)));
     }
-    files.push_back({.path = path, .content = *std::move(content), .mode = mode});
+    files.push_back(
+        {.path = path, .content = *std::move(content), .mode = mode, .origin = Origin::copied});
     return {};
 }
 
@@ -72,7 +78,11 @@ Status add_mirror_secrets(std::vector<NodeFile>& files, const site::Topology& to
         const std::string& path = lun.mirror.secret_file;
         if (!path.empty() && std::ranges::count(files, path, &NodeFile::path) == 0) {
             const std::string secret = TRY(mirror_secret(lun, new_secret));
-            files.push_back({path, read_private_file(path).value_or(secret + "\n"), private_mode});
+            files.push_back({path,
+                             read_private_file(path).value_or(secret + "\n"),
+                             private_mode,
+                             {},
+                             Origin::copied});
         }
     }
     return {};
@@ -91,7 +101,9 @@ std::string random_hex(std::size_t digits) {
 
 Result<NodeFile> drbd_file(const site::Topology& topology, const site::Lun& lun,
                            const std::string& handler, const std::string& new_secret) {
-    NodeFile file{.path = fmt::format("/etc/drbd.d/{}.res", lun.name), .content = {}};
+    NodeFile file{.path = fmt::format("/etc/drbd.d/{}.res", lun.name),
+                  .content = {},
+                  .origin = Origin::rendered};
     std::string secret;
     if (!lun.mirror.secret_file.empty()) {
         secret = TRY(mirror_secret(lun, new_secret));
@@ -117,10 +129,12 @@ std::set<std::string> fencing_secrets(const site::Topology& topology) {
 
 Result<std::vector<NodeFile>> files_for(const site::Topology& topology, const site::Node& node,
                                         const Sources& sources) {
-    const std::string text = TRY(read_file(sources.topology, 64 * default_file_limit));
-    std::vector<NodeFile> files{{.path = topology_file, .content = text}};
+    const std::string text = TRY(read_source(sources, sources.topology, largest_node_file));
+    std::vector<NodeFile> files{{.path = topology_file, .content = text, .origin = Origin::copied}};
     if (!node.remote) {
-        files.push_back({.path = corosync_file, .content = site::render_corosync(topology)});
+        files.push_back({.path = corosync_file,
+                         .content = site::render_corosync(topology),
+                         .origin = Origin::rendered});
         TRY(add_mirror_secrets(files, topology, sources.new_mirror_secret));
     }
     for (const site::Lun& lun : topology.luns) {
@@ -130,7 +144,9 @@ Result<std::vector<NodeFile>> files_for(const site::Topology& topology, const si
         }
     }
     if (topology.policy.isolation != site::Isolation::keep_home && !node.remote) {
-        files.push_back({.path = "/etc/default/sbd", .content = site::render_sbd(node)});
+        files.push_back({.path = "/etc/default/sbd",
+                         .content = site::render_sbd(node),
+                         .origin = Origin::rendered});
     }
     if (topology.wire.encryption && !node.remote) {
         const auto key = read_private_file(topology.wire.key_file);
@@ -139,21 +155,23 @@ Result<std::vector<NodeFile>> files_for(const site::Topology& topology, const si
         }
         files.push_back({.path = topology.wire.key_file,
                          .content = key ? *key : sources.new_key,
-                         .mode = 0400});
+                         .mode = 0400,
+                         .origin = Origin::copied});
     }
     if (topology.has_remote_nodes()) {
-        TRY(copy(files, remote_key_file, 0640, "the key for remote nodes"));
+        TRY(copy(files, sources, remote_key_file, 0640, "the key for remote nodes"));
         files.back().group = "haclient"; // Pacemaker's controller is not root
     }
     for (const std::string& secret : secrets_of(topology, node)) {
-        TRY(copy(files, secret, private_mode, "a key or password"));
+        TRY(copy(files, sources, secret, private_mode, "a key or password"));
     }
     for (const site::Vm& vm : topology.vms) {
         if (node.compute) {
-            TRY(copy(files, vm.config, private_mode, "the domain XML of " + vm.name));
+            TRY(copy(files, sources, vm.config, private_mode, "the domain XML of " + vm.name));
             const std::string seed = site::seed_image_path(vm.name);
-            if (std::error_code ignored; std::filesystem::exists(seed, ignored)) {
-                TRY(copy(files, seed, private_mode, "the cloud-init data of " + vm.name));
+            if (std::error_code ignored;
+                sources.pending.contains(seed) || std::filesystem::exists(seed, ignored)) {
+                TRY(copy(files, sources, seed, private_mode, "the cloud-init data of " + vm.name));
             }
         }
     }

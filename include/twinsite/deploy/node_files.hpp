@@ -26,6 +26,8 @@ struct Sources {
     std::string drbd_handler;
     std::string new_key;             ///< Corosync's, where this machine has none yet
     std::string new_mirror_secret{}; ///< likewise
+    /// Contents, by path, to use instead of those on this machine.
+    std::map<std::string, std::string> pending{};
 };
 
 /// DIGITS unpredictable hexadecimal digits.

@@ -11,12 +11,28 @@
 
 namespace twinsite::deploy {
 
+inline constexpr std::size_t largest_node_file = std::size_t{64} << 20U;
+
+enum class Origin {
+    other,
+    rendered, ///< from the topology; earlier versions are kept
+    copied,   ///< from the sending node; it also has a generation (generations.hpp)
+};
+
+/// A file as a node has it.
+struct FileState {
+    std::string digest;
+    std::int64_t modified_ms = 0;
+    bool operator==(const FileState&) const = default;
+};
+
 /// A file as a node needs it.
 struct NodeFile {
     std::string path;
     std::string content;
     unsigned mode = 0644;
     std::string group{}; ///< "" for root's
+    Origin origin = Origin::other;
     bool operator==(const NodeFile&) const = default;
 };
 
@@ -103,6 +119,9 @@ struct NodeReport {
     Inventory inventory{};
     LibvirtReport libvirt{};
     int protocol = 0; ///< negotiated by send(); with 1, the two parts above are empty
+    // Earlier releases leave these two empty.
+    std::map<std::string, FileState> files{}; ///< the copied files that exist, by path
+    std::string generations{};                ///< the text of generations_file
     bool operator==(const NodeReport&) const = default;
 };
 
