@@ -1,0 +1,79 @@
+// All nodes of a topology: the files that each needs, what it reports, and commands to run on it.
+#pragma once
+
+#include <twinsite/deploy/generations.hpp>
+#include <twinsite/deploy/plan.hpp>
+#include <twinsite/operations/plan.hpp>
+
+namespace twinsite::operations {
+
+/// File contents that are not on disk yet, by path.
+using PendingFiles = std::map<std::string, std::string>;
+
+class Machines {
+public:
+    /// ENV and TOPOLOGY outlive it.
+    Machines(Environment& env, const site::Topology& topology)
+        : env_(env)
+        , topology_(topology) {}
+
+    /// Reads and renders what each node needs. Errors: this host is not a cluster member, or lacks
+    /// a file.
+    Status collect_files(const PendingFiles& pending = {});
+
+    /// All compare the files. `files` adds the certificates, `storage` the disks and mirrors, and
+    /// `everything` both, the inventory, and the connections to the other nodes.
+    enum class Scope { files, storage, everything };
+    /// Probes all nodes in parallel.
+    void look(Scope scope);
+    [[nodiscard]] const deploy::Reports& reports() const { return reports_; }
+    /// The nodes without a report, and why.
+    [[nodiscard]] const std::map<std::string, std::string>& silent() const { return silent_; }
+    [[nodiscard]] Status all_reachable() const;
+    [[nodiscard]] bool cluster_runs() const;
+    [[nodiscard]] bool differs(const std::string& node, const std::string& path) const;
+    [[nodiscard]] const deploy::NodeFile* file(const std::string& node,
+                                               const std::string& path) const;
+
+    /// Error conflict: write_files() would replace a key that the cluster uses or, unless FORCE is
+    /// set, a change that this node lacks.
+    [[nodiscard]] Result<deploy::Succession> check_files(bool force = false) const;
+    /// Writes the files that differ, after check_files().
+    Status write_files(bool force = false);
+    /// Runs STEPS in order, until one fails.
+    Status take(const std::vector<deploy::Step>& steps);
+    /// Any exit status is an Output.
+    Result<process::Output> run(const deploy::Step& step);
+
+    [[nodiscard]] Environment& env() const { return env_; }
+    [[nodiscard]] const site::Topology& topology() const { return topology_; }
+
+private:
+    Status find_new_secrets();
+    [[nodiscard]] Status check_keys() const;
+
+    Environment& env_;
+    const site::Topology& topology_;
+    deploy::FilesByNode files_;
+    deploy::Reports reports_;
+    std::map<std::string, std::string> silent_;
+    std::set<std::string> new_secrets_; ///< the paths of those that were generated
+};
+
+/// "NODE$ COMMAND" for each, as the details of a step.
+std::vector<std::string> command_lines(const std::vector<deploy::Step>& steps);
+/// Adds one step to PLAN for each of COMMANDS.
+void add_commands(Plan& plan, Environment& env, const std::vector<deploy::Step>& commands,
+                  Effect effect = Effect::change);
+/// Runs REQUEST on all NODES in parallel. It is an error if any of them is unreachable.
+Result<std::map<std::string, deploy::Answer>>
+ask_all(Environment& env, const std::vector<site::Node>& nodes, const deploy::Errand& request);
+
+struct NodeComparison {
+    std::vector<site::Finding> findings; ///< about files, clocks and certificates
+    std::vector<std::string> left_out;   ///< a sentence for each node that was not compared
+};
+/// Finds nothing if this host is not a node.
+NodeComparison compare_nodes(Environment& env, const site::Topology& topology);
+
+} // namespace twinsite::operations

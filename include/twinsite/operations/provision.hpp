@@ -1,0 +1,123 @@
+// Operations that set up a cluster, and add or remove its nodes, LUNs, volumes and VMs.
+#pragma once
+
+#include <twinsite/deploy/first_topology.hpp>
+#include <twinsite/operations/plan.hpp>
+#include <twinsite/site/addition.hpp>
+
+namespace twinsite::operations {
+
+struct InitRequest : deploy::InitRequest {
+    [[nodiscard]] static bool resumable() { return false; }
+};
+Result<Plan> plan(Environment& env, const InitRequest& request);
+Result<Locks> locks(Environment& env, const InitRequest& request);
+
+struct DeployRequest {
+    std::vector<std::string> use_disks{}; ///< NODE:DEVICE of disks that may be erased
+    bool test_fencing = false;
+};
+Result<Plan> plan(Environment& env, const DeployRequest& request);
+
+struct SyncRequest {
+    bool force = false; ///< also replace files with changes that this node lacks
+};
+Result<Plan> plan(Environment& env, const SyncRequest& request);
+/// Synchronizes the reachable nodes inside a step. Fails afterwards if any other remains.
+Status sync_files(Environment& env);
+/// Error conflict: a reachable node has a change to the topology file that this node lacks.
+/// Checks nothing unless this host is a node and uses the default file.
+Status check_configuration_current(Environment& env, const site::Topology& topology);
+
+struct RenewCertificatesRequest {};
+Result<Plan> plan(Environment& env, const RenewCertificatesRequest& request);
+
+struct AddNodesRequest {
+    std::vector<std::string> nodes; ///< as site::new_nodes() takes them
+};
+Result<Plan> plan(Environment& env, const AddNodesRequest& request);
+
+struct ReplaceNodeRequest {
+    std::string name;
+    std::vector<std::string> use_disks{};
+};
+Result<Plan> plan(Environment& env, const ReplaceNodeRequest& request);
+
+struct RemoveNodesRequest {
+    std::vector<std::string> names;
+    std::vector<std::string> confirm; ///< the same names
+};
+Result<Plan> plan(Environment& env, const RemoveNodesRequest& request);
+
+struct AddLunRequest {
+    site::LunWish lun;
+    std::vector<std::string> use_disks{};
+};
+Result<Plan> plan(Environment& env, const AddLunRequest& request);
+
+struct AddVolumeRequest {
+    std::string name; ///< LUN/VOLUME
+    std::int64_t size_mib = 0;
+    std::vector<std::string> disks{};
+    std::string name_first{};
+    std::vector<std::string> use_disks{};
+};
+/// If the volume exists with that size, plans whatever is still missing.
+Result<Plan> plan(Environment& env, const AddVolumeRequest& request);
+
+struct GrowRequest {
+    std::string name; ///< LUN or LUN/VOLUME
+    std::int64_t size_mib = 0;
+};
+Result<Plan> plan(Environment& env, const GrowRequest& request);
+
+struct RemoveRequest {
+    std::string name;
+    std::string confirm;      ///< the same name
+    bool delete_data = false; ///< not for VMs
+};
+struct RemoveLunRequest : RemoveRequest {};
+struct RemoveVolumeRequest : RemoveRequest {};
+struct RemoveVmRequest : RemoveRequest {};
+Result<Plan> plan(Environment& env, const RemoveLunRequest& request);
+Result<Plan> plan(Environment& env, const RemoveVolumeRequest& request);
+Result<Plan> plan(Environment& env, const RemoveVmRequest& request);
+
+/// Paths on this host.
+struct CloudInitFiles {
+    std::vector<std::string> ssh_keys;
+    std::string user_data;
+    std::string network_config;
+
+    [[nodiscard]] bool empty() const {
+        return ssh_keys.empty() && user_data.empty() && network_config.empty();
+    }
+};
+
+struct AddVmRequest {
+    site::VmWish vm;    ///< its config is the file to copy, if one is given
+    std::string like{}; ///< a VM whose domain XML is the model
+    std::int64_t memory_mib = 0;
+    std::int64_t cpus = 0;
+    std::string image{};       ///< imported into its first disk
+    std::string site{};        ///< create its volume on a LUN of this site
+    std::int64_t disk_mib = 0; ///< of the new volume; 0: the size of the image
+    CloudInitFiles cloud_init{};
+    // For virt-install, which is used if there is neither a file nor a model.
+    std::vector<std::string> bridges{};
+    std::string osinfo = "linux2020";
+    std::string cpu_model{};
+};
+Result<Plan> plan(Environment& env, const AddVmRequest& request);
+
+struct FixVmRequest {
+    std::vector<std::string> names;
+    bool all = false;
+    std::string vm_config_dir{}; ///< change the copies in this directory, without a cluster
+
+    [[nodiscard]] bool resumable() const { return vm_config_dir.empty(); }
+};
+Result<Plan> plan(Environment& env, const FixVmRequest& request);
+Result<Locks> locks(Environment& env, const FixVmRequest& request);
+
+} // namespace twinsite::operations
