@@ -50,7 +50,7 @@ Status write_note(const std::filesystem::path& path, std::string_view text);
 /// (else kind permission). The text appears in no error message.
 Result<std::string> read_private_file(const std::filesystem::path& path);
 
-/// A secret: the first line of such a file.
+/// A secret: the first line of such a file, without a byte order mark.
 Result<std::string> read_secret_file(const std::filesystem::path& path);
 
 /// An flock(2) held until the descriptor is closed; the file is created when it is missing.

@@ -24,11 +24,15 @@ enum class ErrorKind {
 
 std::string_view to_string(ErrorKind kind);
 
+/// Where a failure originates. Front ends derive their exit code from it.
+enum class ErrorSource { operation, request, cluster };
+
 /// A failure: its kind, and one sentence an admin understands. Context is put in front by callers.
 struct Error {
     ErrorKind kind = ErrorKind::internal;
     std::string message;
     int error_number = 0; ///< the errno value that caused it; 0 if there is none
+    ErrorSource source = ErrorSource::operation;
 
     /// The same error seen from one level higher: "CONTEXT: message".
     [[nodiscard]] Error in(std::string_view context) const;

@@ -6,6 +6,7 @@
 #include <twinsite/site/topology.hpp>
 
 #include <filesystem>
+#include <map>
 #include <optional>
 #include <span>
 #include <string>
@@ -19,9 +20,12 @@ struct Loaded {
     std::optional<site::Topology> topology;
     /// Codes schema-invalid, unknown-reference; each with its JSON path (RFC 6901).
     std::vector<site::Finding> findings;
+    /// For each finding about a missing key, by index: the path that the key would have.
+    std::map<std::size_t, std::string> missing_keys{};
 };
 
-/// Error invalid_config: the text is no JSON (line and column are named).
+/// Error invalid_config: the text is no JSON (line and column are named), or exceeds a limit of
+/// docs/admin/input.md.
 Result<Loaded> parse_topology(std::string_view text);
 
 /// Errors: those of read_file, and of parse_topology. Files above 64 MiB are refused.

@@ -127,6 +127,9 @@ struct Target {
     std::vector<std::string> initiators; ///< empty: any initiator
     std::string chap_user;
     std::string chap_secret_file;
+    std::string grant_volume{}; ///< stores the grant record; "" for a target without grants
+    bool grant_enforce = true;
+    std::vector<std::string> external_volumes{}; ///< open to INITIATORS without a grant
     bool operator==(const Target&) const = default;
 };
 
@@ -153,6 +156,10 @@ struct Lun {
     /// That its target listens on: none, one, or one in each storage network.
     [[nodiscard]] std::vector<Address> addresses() const;
     [[nodiscard]] bool has_named_volumes() const { return !volumes.front().name.empty(); }
+    [[nodiscard]] bool has_grants() const { return !target.grant_volume.empty(); }
+    [[nodiscard]] bool is_grant_volume(const Volume& volume) const {
+        return has_grants() && volume.name == target.grant_volume;
+    }
     /// That hold its data: one per site, and on DRBD 9 perhaps a third.
     [[nodiscard]] const std::vector<Replica>& replicas() const { return volumes.front().replicas; }
     [[nodiscard]] bool has_replica_on(std::string_view node) const;
@@ -183,7 +190,9 @@ struct Vm {
     std::vector<std::string> after;           ///< VMs that start before it
     std::string group;                        ///< VMs of one group stay in one site
     std::string host;                         ///< preferred host, "" to let twinsite spread the VMs
+    bool backup = true;                       ///< included in scheduled backups
 
+    /// Never the grant volume.
     [[nodiscard]] bool uses(const Lun& lun, const Volume& volume) const;
     /// Its LUNs, or where it uses only some volumes of one those: "red", "blue/data".
     [[nodiscard]] std::vector<std::string> disks() const;
@@ -236,7 +245,19 @@ struct Arbitration {
     std::string ca_file;          ///< "" for the system's authorities
     std::string certificate_file; ///< the hosts show it
     std::string key_file;
+    std::int64_t lease_s = 8;
+    std::string host{}; ///< where deploy installs etcd; "" for one that the administrator manages
     bool operator==(const Arbitration&) const = default;
+};
+
+struct BackupSchedule {
+    std::string to{};         ///< "" for no scheduled backups
+    std::string at = "02:00"; ///< local time
+    std::int64_t every_hours = 24;
+    std::int64_t keep = 14;
+    std::int64_t bandwidth_mib = 0;   ///< per second; 0: unlimited
+    std::vector<std::string> nodes{}; ///< empty: all compute nodes
+    bool operator==(const BackupSchedule&) const = default;
 };
 
 struct Topology {
@@ -252,6 +273,7 @@ struct Topology {
     Migration migration;
     Wire wire;
     std::string drbd{}; ///< the version of mirrors that name none; "" when not stated
+    BackupSchedule backup{};
 
     [[nodiscard]] const Node* node(std::string_view name) const;
     /// The nodes that run Corosync and have a vote: all but the remote ones.
