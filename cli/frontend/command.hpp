@@ -38,7 +38,7 @@ struct Option {
     std::string type{}; ///< the placeholder in --help
     std::vector<std::string> choices{};
     std::optional<std::pair<std::int64_t, std::int64_t>> range{};
-    bool size = false;   ///< MiB, also written as 512M, 40G or 2T
+    bool size = false;   ///< MiB, written as 512M or 40G; a name that ends in -mib needs no unit
     bool commas = false; ///< a list, also written as A,B
     bool greedy = false; ///< a list that also takes the following words
     bool show_default = false;
@@ -53,6 +53,7 @@ struct OperationStyle {
     bool immediate = false; ///< runs without --yes
     std::string yes_alias{};
     std::string yes_help{};
+    bool advisory = false; ///< without --yes, behaves as with --dry-run
 };
 
 struct Command {

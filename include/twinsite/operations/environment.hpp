@@ -33,6 +33,11 @@ public:
     virtual Result<std::vector<site::Movement>> simulate(const site::Xml& cib) = 0;
     /// The local arbiter's state, or why it is unavailable.
     virtual site::Arbiter arbiter() = 0;
+    /// Corosync's view.
+    virtual Result<site::Quorum> quorum() = 0;
+    virtual Status expect_votes(unsigned votes) = 0;
+    /// Tells the witness that an operator has confirmed NODE as powered off.
+    virtual Status confirm_to_witness(const std::string& node) = 0;
 };
 
 using Answers = std::map<std::string, Result<deploy::Answer>>;
@@ -70,6 +75,7 @@ struct Checkpoint {
     bool resumed = false;
     std::map<std::string, std::string> values{};
     std::function<Status()> persist{};
+    std::string command{}; ///< identifies the request in the topology's .unfinished file
 
     /// "" if it was not saved.
     [[nodiscard]] std::string get(const std::string& key) const;
@@ -93,6 +99,8 @@ struct Environment {
     Checkpoint checkpoint{};
     /// Set by an operation that completes but leaves something for the operator to do.
     bool findings_remain = false;
+    /// Set by a failing step that is certain to have changed nothing.
+    bool step_had_no_effect = false;
 
     /// A fixed local path, such as /etc/corosync/corosync.conf, below ROOT.
     [[nodiscard]] std::filesystem::path path(const std::filesystem::path& absolute) const {

@@ -21,4 +21,8 @@ Result<std::optional<site::Xml>> wait_for_migrations(Environment& env);
 Status wait_until_settled(Environment& env, Milliseconds timeout,
                           const std::optional<site::ClusterState>& before = std::nullopt);
 
+/// Until PENDING returns "" for a settled cluster. Does not wait for a CIB file.
+Status wait_for_state(Environment& env, Milliseconds timeout,
+                      const std::function<std::string(const site::ClusterState&)>& pending);
+
 } // namespace twinsite::operations

@@ -27,6 +27,7 @@ struct Step {
     bool once = false;
     /// May probe again. Owns what it captures, except the Environment, which outlives it.
     std::function<Status()> run;
+    bool quiet = false; ///< the operation's notes describe it, so text output need not
 };
 
 struct Plan {

@@ -26,6 +26,7 @@ Result<std::vector<site::ConfigChange>> changes_by(Environment& env,
 Result<Prediction> predict(Environment& env, const site::Topology& topology);
 Result<Prediction> predict_change(Environment& env, site::Xml before, site::Xml after);
 
+Json to_json(const Prediction& prediction);
 std::vector<std::string> to_lines(const Prediction& prediction);
 /// As notes, and as the results "changes", "movements" and "interruptions".
 void report_prediction(Environment& env, const Prediction& prediction);

@@ -15,6 +15,7 @@ struct Operation {
     bool resumable = true;
     /// The canonical form of a command line that release 0.1.0 recorded as it was typed.
     std::function<std::string(const std::string&)> canonical{};
+    std::string command_line{}; ///< with all options, for the journal; "": REQUEST
 };
 
 template <typename Request>

@@ -19,6 +19,7 @@ public:
     site::ClusterState state;
     std::optional<Error> error; ///< of read() and change()
     bool running = false;       ///< false: like a CIB file, so nothing is waited for
+    Result<site::Quorum> votes = fail(ErrorKind::unreachable, "Corosync is not running");
     int changes = 0;
     std::function<site::ClusterState(const site::Xml&)> interpret;         ///< default: STATE
     std::function<std::vector<site::Movement>(const site::Xml&)> schedule; ///< default: nothing
@@ -29,6 +30,9 @@ public:
     Result<site::ClusterState> state_in(const site::Xml& of) override;
     Result<std::vector<site::Movement>> simulate(const site::Xml& of) override;
     site::Arbiter arbiter() override { return {}; }
+    Result<site::Quorum> quorum() override { return votes; }
+    Status expect_votes(unsigned expected) override;
+    Status confirm_to_witness(const std::string& /*node*/) override { return {}; }
 };
 
 /// All nodes, the local one included. Handlers are called one at a time.
