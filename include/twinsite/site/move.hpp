@@ -29,7 +29,7 @@ Topology with_homes(Topology topology, const HomeChange& change);
 
 // Moves that spread the load more evenly. Pure.
 //
-// Every move lowers one number, the imbalance, by a fixed amount at least. So the moves come to an
+// Every plan lowers one number, the imbalance, by a fixed amount at least. So the plans come to an
 // end, and none is undone while the load stays as it is.
 
 /// Adds the VMs that LOAD lacks, each of their CPUs as busy as the mean of all others; names them.
@@ -61,8 +61,10 @@ struct Balance {
     Topology after; ///< differs in homes, and in the hosts of VMs
 };
 
-/// At most MOST moves. A LUN goes with all its VMs and their groups. After none does `check` have a
-/// new finding, or the loss of a host or site a worse verdict. TOPOLOGY has no errors.
+/// At most MOST moves. A LUN goes with all its VMs and their groups. Afterwards `check` has no
+/// new finding, and no loss of a host or site has a worse verdict. TOPOLOGY has no errors.
 Balance balance(const Topology& topology, const Load& load, std::size_t most);
+/// With as many moves as are useful.
+Balance balance(const Topology& topology, const Load& load);
 
 } // namespace twinsite::site

@@ -11,6 +11,8 @@
 #include <gtest/gtest.h>
 
 #include <random>
+#include <set>
+#include <utility>
 
 namespace twinsite::site {
 namespace {
@@ -19,6 +21,18 @@ using ::testing::ElementsAre;
 
 bool has_errors(const Topology& topology) {
     return std::ranges::count(check(topology), Severity::error, &Finding::severity) > 0;
+}
+
+void add_lun_like(Topology& topology, Lun lun, unsigned i) {
+    lun.name = fmt::format("lun{}", i);
+    lun.target.iqn += lun.name;
+    lun.address.ip = fmt::format("10.77.{}.{}", 2 + i / 100, 110 + i % 100);
+    lun.mirror.port = 7800 + i;
+    lun.volumes[0].device = fmt::format("/dev/drbd{}", i);
+    for (Replica& replica : lun.volumes[0].replicas) {
+        replica.disk = "/dev/vg0/" + lun.name;
+    }
+    topology.luns.push_back(std::move(lun));
 }
 
 std::pair<Topology, Load> random_cluster(unsigned seed) {
@@ -31,17 +45,8 @@ std::pair<Topology, Load> random_cluster(unsigned seed) {
         node.cpus = 4 + below(8);
     }
     for (unsigned i = 2 + below(4); i > 1; --i) {
-        Lun lun = topology.luns[below(2)];
-        lun.name = fmt::format("lun{}", i);
-        lun.target.iqn += lun.name;
-        lun.address.ip = fmt::format("10.77.2.{}", 110 + i);
-        lun.mirror.port = 7800 + i;
-        lun.volumes[0].device = fmt::format("/dev/drbd{}", i);
-        for (Replica& replica : lun.volumes[0].replicas) {
-            replica.disk = "/dev/vg0/" + lun.name;
-        }
-        load.written[lun.name] = below(80);
-        topology.luns.push_back(lun);
+        add_lun_like(topology, topology.luns[below(2)], i);
+        load.written[topology.luns.back().name] = below(80);
     }
     topology.vms.assign(3 + below(12), {});
     for (Vm& vm : topology.vms) {
@@ -99,6 +104,82 @@ TEST(Balance, is_never_worse_never_impure_and_comes_to_rest) {
         }
     }
     EXPECT_GT(std::ranges::min(moves), 100U);
+}
+
+TEST(Balance, a_whole_plan_is_safe_and_names_each_moved_vm_once) {
+    unsigned long_plans = 0;
+    for (unsigned seed = 0; seed < 300; ++seed) {
+        SCOPED_TRACE(seed);
+        const auto [topology, load] = random_cluster(seed);
+        const Balance plan = has_errors(topology) ? Balance() : balance(topology, load);
+        if (plan.moves.empty()) {
+            continue;
+        }
+        long_plans += plan.moves.size() > 2 ? 1 : 0;
+        expect_no_worse(topology, plan.after);
+        EXPECT_NEAR(plan.moves.back().imbalance, imbalance(plan.after, load), 1e-9);
+        EXPECT_LE(plan.moves.back().imbalance, imbalance(topology, load) - least_gain);
+        std::multiset<std::string> named;
+        for (const Balance::Move& move : plan.moves) {
+            named.insert(move.vms.begin(), move.vms.end());
+        }
+        const auto were = what_if(topology, {}).vms;
+        const auto are = what_if(plan.after, {}).vms;
+        for (std::size_t i = 0; i < were.size(); ++i) {
+            EXPECT_EQ(named.count(are[i].vm), were[i].from == are[i].from ? 0U : 1U) << are[i].vm;
+        }
+    }
+    EXPECT_GT(long_plans, 20U);
+}
+
+/// VMS[i] equal VMs on the i-th host, each host with room for SLOTS; five VMs share a LUN.
+Topology crowded(std::int64_t slots, const std::array<std::int64_t, 4>& vms) {
+    Topology topology = testing::example_topology();
+    const std::vector<Lun> models = std::exchange(topology.luns, {});
+    topology.vms.clear();
+    for (std::size_t host = 0; host < vms.size(); ++host) {
+        Node& node = topology.nodes[host];
+        node.memory_mib = node.reserve_mib + slots * 100;
+        for (std::int64_t i = 0; i < vms[host]; ++i) {
+            if (i % 5 == 0) {
+                add_lun_like(topology, models[host / 2],
+                             static_cast<unsigned>(topology.luns.size()));
+            }
+            Vm& vm = topology.vms.emplace_back();
+            vm.name = fmt::format("vm{}", topology.vms.size());
+            vm.config = "/" + vm.name;
+            vm.luns = {topology.luns.back().name};
+            vm.home = node.site;
+            vm.host = node.name;
+            vm.memory_mib = 100;
+        }
+    }
+    EXPECT_FALSE(has_errors(topology));
+    return topology;
+}
+
+void expect_level(const Topology& topology, double share) {
+    for (const HostLoad& host : host_loads(topology, {})) {
+        EXPECT_NEAR(host.memory.value_or(0), share, 0.06) << host.node;
+    }
+    EXPECT_TRUE(balance(topology, {}).moves.empty());
+}
+
+TEST(Balance, gives_the_same_advice_for_large_and_small_vms) {
+    for (const std::int64_t n : {1, 5, 50}) {
+        SCOPED_TRACE(n);
+        const Topology uneven = crowded(20 * n, {14 * n, 0, 14 * n, 0});
+        const Balance plan = balance(uneven, {});
+        expect_level(plan.after, 0.35);
+        EXPECT_EQ(plan.after.luns, uneven.luns) << "the sites are level";
+        EXPECT_LE(std::ssize(plan.moves), 14 * n);
+        EXPECT_TRUE(balance(crowded(20 * n, {13 * n, 7 * n, 10 * n, 10 * n}), {}).moves.empty());
+        EXPECT_FALSE(balance(crowded(20 * n, {14 * n, 6 * n, 10 * n, 10 * n}), {}).moves.empty());
+    }
+}
+
+TEST(Balance, levels_the_sites_with_many_small_luns) {
+    expect_level(balance(crowded(1000, {480, 480, 0, 0}), {}).after, 0.24);
 }
 
 TEST(Balance, brings_together_who_talks_much_and_leaves_a_quiet_cluster_alone) {
