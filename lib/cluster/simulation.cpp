@@ -1,8 +1,10 @@
 #include <twinsite/base/deadline.hpp>
 #include <twinsite/base/result.hpp>
+#include <twinsite/base/text.hpp>
 #include <twinsite/cluster/configuration.hpp>
 #include <twinsite/cluster/simulation.hpp>
 #include <twinsite/process/command.hpp>
+#include <twinsite/site/action_history.hpp>
 #include <twinsite/site/cib_values.hpp>
 #include <twinsite/site/drain.hpp>
 #include <twinsite/site/xml.hpp>
@@ -175,6 +177,11 @@ void add_resource(const Xml& resource, site::ClusterState& state) {
     entry.failed = entry.failed || is_true(resource, "failed");
     entry.blocked = entry.blocked || is_true(resource, "blocked");
     entry.managed = entry.managed && is_true(resource, "managed");
+    const std::string wanted = to_lower(resource.get("target_role"));
+    const auto stop_all = state.properties.find("stop-all-resources");
+    entry.disabled =
+        entry.disabled || wanted == "stopped" || wanted == "unpromoted" || wanted == "slave" ||
+        (stop_all != state.properties.end() && parse_boolean(stop_all->second).value_or(false));
     // The monitor of one clone instance must not hide the promotion of another.
     if ((entry.pending.empty() || entry.pending == "Monitoring") &&
         (resource.has("pending") || role.ends_with("ing"))) {
@@ -246,6 +253,7 @@ Result<site::ClusterState> state_of(const Xml& cib, const Xml& answer) {
             doubt_remote_node(state.nodes[i], state);
         }
     }
+    site::add_action_history(state, cib);
     return state;
 }
 

@@ -67,7 +67,7 @@ struct VmEntry {
     bool disabled = false;  ///< by an administrator
     std::string degraded{}; ///< the agent's reason; "" for none
     std::string outage{};   ///< from assess(): why it is out of service; "" if it is not
-    /// When its last good backup was made, in seconds since 1970.
+    /// When its last good backup was made, in seconds since 1970; 0: scheduled, but none yet.
     std::optional<std::int64_t> backed_up{};
 };
 
@@ -83,6 +83,7 @@ struct SiteMap {
     std::vector<NodeEntry> nodes;
     std::vector<LunEntry> luns;
     std::vector<VmEntry> vms;
+    std::int64_t now = 0; ///< from assess(), in seconds since 1970
 };
 
 /// All that the cluster's state tells; the quorum is for the caller to add. TOPOLOGY must outlive

@@ -132,6 +132,101 @@ constexpr auto kinds = std::to_array<FindingKind>({
     {"pdu-not-authenticated", file, "An eavesdropper can switch the PDU",
      "SNMPv1 and v2c send passwords unencrypted; SNMPv3 without \"auth\" has none.",
      "Use SNMPv3 with \"auth\" and \"priv\", or an isolated network."},
+    {"value-rejected", file, "A value cannot be used",
+     "The topology is well-formed, but an agent, Corosync or DRBD would reject or misread this "
+     "value.",
+     "Correct the value as the finding describes."},
+    {"secret-malformed", file, "Malformed secret",
+     "The first line of a secret file has invisible characters, or a length or characters that its "
+     "protocol does not allow. Authentication will probably fail.",
+     "Save only the secret in the first line, as UTF-8 without a byte order mark, on every node."},
+    {"grants-off", file, "A LUN admits every instance of a VM",
+     "Without \"grant_volume\", only Pacemaker keeps two instances from writing to one disk.",
+     "Enable grants as described in grants.md."},
+    {"grants-not-enforced", file, "Grants are recorded, but not enforced",
+     "\"grant_enforce\" is false, so an old instance can still write.",
+     "Remove \"grant_enforce\" once every VM has a grant; see grants.md."},
+    {"grants-unavailable", file, "A LUN cannot enforce grants",
+     "It uses tgt or local DRBD devices. The finding says what protects it instead.",
+     "For grants, serve the LUN with LIO."},
+    {"lvm-scans-guest-disks", file, "The host's LVM scans mirrors or their backing disks",
+     "It can activate a guest's volume group and keep DRBD from attaching.",
+     "Run \"twinsite deploy\", or add the reported patterns to global_filter."},
+    {"lun-unavailable", cluster, "Outage: a LUN is unavailable",
+     "No copy is promoted, its target or address is not running, or DRBD has suspended I/O. Its "
+     "VMs wait.",
+     "Fix the reported cause. After a failed action, run \"crm_resource --cleanup\"."},
+    {"vm-down", cluster, "Outage: a VM is down",
+     "It has failed, cannot be placed or is restarting, and is not disabled.",
+     "Fix the reported cause. After a failed action, run \"crm_resource --cleanup\"."},
+    {"vm-io-blocked", cluster, "Outage: a VM cannot use its disks",
+     "Its host cannot reach the target, an I/O error has paused it, or its LUN is disabled.",
+     "Restore the storage network, free space or enable the LUN. The guest then continues."},
+    {"resource-state-unknown", cluster, "Possible outage: a VM or LUN was on a lost node",
+     "The node is not fenced. The resource is down, or runs in another partition.",
+     "Follow the finding cluster-waits, and run \"twinsite status\" in the other site."},
+    {"vm-stray-instance", cluster, "A VM runs where Pacemaker does not expect it",
+     "It was started or migrated outside the cluster, or survived a false fencing confirmation. "
+     "Two instances can corrupt a disk.",
+     "Determine which instance is in use, and stop the other with \"virsh destroy\"."},
+    {"vm-grant-lost", cluster, "An instance of a VM has lost its disks",
+     "A newer instance holds the grant, or the grant record was lost.",
+     "Stop an old instance with \"virsh destroy\". For a lost record, run \"twinsite grant recover "
+     "LUN --yes\"."},
+    {"vm-instance-ended", cluster, "twinsited killed an old instance of a VM",
+     "It had lost its grant. The finding lasts two minutes.",
+     "Find out from the node's system log why two instances ran."},
+    {"libvirt-hook-overridden", cluster, "The libvirt hook is overridden",
+     "Managed VMs can be started without the cluster.", "Remove /run/twinsite-override."},
+    {"resource-degraded", cluster, "A resource is degraded",
+     "It is active, but its agent reports a problem, or a LUN's second address is stopped.",
+     "Fix the reported cause; the next monitor clears the finding."},
+    {"failed-action", cluster, "Pacemaker has recorded a failed or degraded action",
+     "Once the resource has recovered, this is a notice. Failures count towards "
+     "migration-threshold, and the record of a monitor keeps \"crm_resource --wait\" from "
+     "returning in maintenance mode.",
+     "Run \"crm_resource --cleanup -r RESOURCE\"."},
+    {"resource-not-configured", cluster, "A VM or LUN is missing from the cluster",
+     "The topology was not applied, or the resource was deleted.", "Run \"twinsite apply\"."},
+    {"resource-disabled", cluster, "A VM or LUN is disabled",
+     "An administrator has set its target-role, or stop-all-resources.",
+     "To start it, run \"pcs resource enable RESOURCE\"."},
+    {"vm-paused", cluster, "A VM is paused on purpose",
+     "An administrator has suspended it, or libvirt is saving it.",
+     "To continue it, run \"virsh resume\"."},
+    {"maintenance-mode", cluster, "Recovery is switched off",
+     "The cluster, a node or a resource is in maintenance mode or unmanaged.",
+     "End the maintenance when the work is done."},
+    {"node-standby", cluster, "A node is drained or in standby",
+     "It runs no VMs. The effects on placement and replicas are notices.",
+     "To use it again, run \"twinsite undrain\" or \"pcs node unstandby\"."},
+    {"node-offline", cluster, "A node is offline",
+     "It was not drained. Capacity or votes may be insufficient for another failure.",
+     "Start the node and its cluster services."},
+    {"fence-device-down", cluster, "A fence device has failed or is disabled",
+     "If its node fails, recovery may wait for an operator.",
+     "Check the device, its network and its password."},
+    {"cluster-link-down", cluster, "A Corosync link is down",
+     "Another link failure may partition the cluster.",
+     "Repair the network; see \"corosync-cfgtool -s\"."},
+    {"witness-unreachable", cluster, "This node cannot reach the witness or its arbiter",
+     "A network partition could stop its site.",
+     "Check twinsite-arbiter on the node and etcd on the witness."},
+    {"mirror-link-flapping", cluster, "A replication link is flapping",
+     "It was lost repeatedly in the last ten minutes. Each loss pauses writes.",
+     "Check the storage network."},
+    {"mirror-not-verified", cluster, "The replicas have not been verified for 60 days",
+     "Silent data corruption could go undetected.", "See \"verify_days\" in the topology."},
+    {"thin-pool-full", cluster, "A thin pool is more than 90% full",
+     "At 100%, writes fail on every replica in the pool, and this is an error.",
+     "Extend it with lvextend, remove snapshots, or trim the guests' disks."},
+    {"vm-backup-overdue", cluster, "A scheduled backup is overdue",
+     "The VM has no good backup from the last 1.5 intervals.",
+     "See \"journalctl -u twinsite-backup.service\" on the first online backup node, or run "
+     "\"twinsite backup --scheduled\"."},
+    {"operation-unfinished", cluster, "An operation is unfinished",
+     "A twinsite command failed or was interrupted. While it is running, this is a notice.",
+     "Repeat the reported command on its node, or abandon it with \"twinsite history --dismiss\"."},
     {"cluster-waits", cluster, "Recovery is blocked",
      "Votes are missing, a node is not fenced, or the available replica may be stale.",
      "Restore what is missing, or verify that it is powered off and run the suggested \"twinsite "
@@ -280,9 +375,34 @@ std::string_view to_string(Severity severity) {
     return "error";
 }
 
+std::string_view to_string(ClusterVerdict verdict) {
+    constexpr auto names = std::to_array<std::string_view>({"ok", "warning", "error", "outage"});
+    return names.at(static_cast<std::size_t>(verdict));
+}
+
+bool is_outage(const Finding& finding) {
+    constexpr auto codes = std::to_array<std::string_view>(
+        {"lun-unavailable", "vm-down", "vm-io-blocked", "resource-state-unknown"});
+    return std::ranges::find(codes, finding.code) != codes.end();
+}
+
+ClusterVerdict verdict_of(std::span<const Finding> findings) {
+    if (std::ranges::any_of(findings, is_outage)) {
+        return ClusterVerdict::outage;
+    }
+    const auto has = [&](Severity severity) {
+        return std::ranges::count(findings, severity, &Finding::severity) > 0;
+    };
+    if (has(Severity::error)) {
+        return ClusterVerdict::error;
+    }
+    return has(Severity::warning) ? ClusterVerdict::warning : ClusterVerdict::ok;
+}
+
 void sort_findings(std::vector<Finding>& findings) {
     std::stable_sort(findings.begin(), findings.end(),
                      [](const Finding& a, const Finding& b) { return a.severity > b.severity; });
+    std::stable_partition(findings.begin(), findings.end(), is_outage);
 }
 
 } // namespace twinsite::site

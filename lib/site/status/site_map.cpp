@@ -134,6 +134,17 @@ std::string fault_of(const ResourceState* state) {
     return state->pending;
 }
 
+std::string degraded_reason(const ResourceState& state) {
+    const auto found = std::ranges::find_if(
+        state.failures, [](const FailedAction& each) { return each.degraded && each.current; });
+    return found == state.failures.end() ? "" : found->reason;
+}
+
+bool is_planned(const NodeState* node) {
+    return node != nullptr && !node->unclean &&
+           (node->standby || node->maintenance || node->attributes.contains(drained_attribute));
+}
+
 /// Places by site, with the doubt that an unclean node brings.
 class Where {
 public:
@@ -221,9 +232,12 @@ LunEntry lun_entry(const Lun& lun, const ClusterState& state, const Where& where
         if (lun.converged() && part != mirror) {
             continue;
         }
-        if (const std::string fault = fault_of(part); !fault.empty()) {
+        if (part != nullptr) {
+            entry.disabled = entry.disabled || part->disabled;
+            entry.degraded = entry.degraded.empty() ? degraded_reason(*part) : entry.degraded;
+        }
+        if (const std::string fault = fault_of(part); !fault.empty() && entry.fault.empty()) {
             entry.fault = part == nullptr ? fault : fmt::format("{} {}", part->id, fault);
-            break;
         }
     }
     return entry;
@@ -239,8 +253,12 @@ VmEntry vm_entry(const Vm& vm, const ClusterState& state, const Where& where) {
     entry.site = where.site(entry.node);
     entry.place = where.place(entry.node, vm.home);
     entry.fault = fault_of(resource);
+    if (resource != nullptr) {
+        entry.disabled = resource->disabled;
+        entry.degraded = degraded_reason(*resource);
+    }
     if (resource != nullptr && resource->running.size() > 1) {
-        entry.fault = "seen on several nodes";
+        entry.fault = resource->migrating ? "Migrating" : "seen on several nodes";
     }
     return entry;
 }
@@ -261,7 +279,8 @@ SiteMap map_sites(const Topology& topology, const ClusterState& state) {
     std::unordered_map<std::string_view, std::size_t> node_index;
     for (const Node& node : topology.nodes) {
         node_index.emplace(node.name, map.nodes.size());
-        map.nodes.push_back({&node, node_word(state.node(node.name)), 0});
+        map.nodes.push_back(
+            {&node, node_word(state.node(node.name)), 0, is_planned(state.node(node.name))});
     }
     std::unordered_map<std::string_view, std::string> lun_site;
     for (const Lun& lun : topology.luns) {
@@ -293,6 +312,10 @@ std::string missing_in(const SiteMap& map) {
         }
     }
     for (const LunEntry& lun : map.luns) {
+        if (lun.disabled && lun.fault.empty() &&
+            std::ranges::none_of(lun.copies, &CopyEntry::running)) {
+            continue;
+        }
         for (const CopyEntry& copy : lun.copies) {
             if (!copy.running || copy.state != CopyState::good) {
                 return fmt::format("{} on {}: {}", lun.lun->name, copy.node,
@@ -307,7 +330,8 @@ std::string missing_in(const SiteMap& map) {
         }
     }
     for (const VmEntry& vm : map.vms) {
-        if (vm.place == Place::stopped || vm.place == Place::unknown || !vm.fault.empty()) {
+        if ((vm.place == Place::stopped && !vm.disabled) || vm.place == Place::unknown ||
+            !vm.fault.empty()) {
             return fmt::format("{}: {}", vm.vm->name,
                                vm.fault.empty() ? to_string(vm.place) : vm.fault);
         }

@@ -21,9 +21,16 @@ std::string_view colour(const SiteMap& map, std::string_view home) {
 
 std::string vm_box(const SiteMap& map, const VmEntry& vm) {
     std::string fault;
-    if (vm.apart || vm.place != Place::home) {
-        fault = fmt::format(" <span class=\"bad\">{}{}</span>", to_string(vm.place),
-                            vm.apart ? ", apart from its LUN" : "");
+    if (vm.disabled && vm.node.empty()) {
+        fault = " <small>disabled</small>";
+    } else if (!vm.outage.empty() && (vm.place == Place::home || vm.place == Place::away)) {
+        fault = " <span class=\"bad\">unavailable</span>";
+    } else if (vm.place == Place::home && !vm.apart && !vm.degraded.empty()) {
+        fault = " <span class=\"warn\">degraded</span>";
+    } else if (vm.apart || vm.place != Place::home) {
+        fault = fmt::format(" <span class=\"{}\">{}{}</span>",
+                            vm.place == Place::away && !vm.apart ? "warn" : "bad",
+                            to_string(vm.place), vm.apart ? ", apart from its LUN" : "");
     }
     return fmt::format("<span class=\"vm {}\">{}{}</span>", colour(map, vm.vm->home),
                        escape_markup(vm.vm->name), fault);
@@ -40,22 +47,48 @@ std::string head(std::string_view title) {
                        escape_markup(title), page::style);
 }
 
+std::string_view lun_class(const LunEntry& lun) {
+    if (!lun.outage.empty() || (lun.place == Place::stopped && !lun.disabled)) {
+        return "bad";
+    }
+    return lun.place == Place::home && lun.degraded.empty() && !lun.disabled ? "ok" : "warn";
+}
+
+std::string lun_words(const LunEntry& lun) {
+    if (lun.place == Place::beyond) {
+        return "beyond the cut";
+    }
+    const std::string node = lun.promoted_on.empty() ? "nowhere" : escape_markup(lun.promoted_on);
+    if (lun.disabled || !lun.outage.empty()) {
+        return node + (lun.disabled ? ", disabled" : ", unavailable");
+    }
+    return node + (lun.degraded.empty() ? "" : ", degraded");
+}
+
 class Page {
 public:
     explicit Page(const SiteMap& map)
         : map_(map) {}
 
     std::string text(const std::vector<Finding>& findings) {
-        out_ = head(map_.cluster);
-        out_ += fmt::format("<header><h1>Cluster {}: <span class=\"{}\">{}</span></h1>\n",
-                            escape_markup(map_.cluster), map_.quorate ? "ok" : "bad",
-                            map_.quorate ? "has quorum" : "NO QUORUM");
+        const ClusterVerdict verdict = verdict_of(findings);
+        const bool ok = verdict == ClusterVerdict::ok;
+        out_ = head(ok ? map_.cluster : fmt::format("{}: {}", map_.cluster, to_string(verdict)));
+        out_ += fmt::format(
+            "<header><h1>Cluster {}: <span class=\"verdict {}\">{}</span>, {}</h1>\n",
+            escape_markup(map_.cluster),
+            ok ? "ok" : (verdict == ClusterVerdict::warning ? "warn" : "bad"), to_string(verdict),
+            map_.quorate ? "has quorum" : "<span class=\"bad\">NO QUORUM</span>");
         if (!map_.seen_at.empty()) {
             out_ += fmt::format("<p>As of {}</p>\n", escape_markup(map_.seen_at));
         }
         out_ += "<nav><a href=\"#findings\">Findings</a> <a href=\"#luns\">LUNs</a> "
                 "<a href=\"#votes\">Votes</a> <a href=\"#capacity\">Capacity</a></nav></header>\n"
-                "<main><div class=\"sites\">\n";
+                "<main>";
+        if (!ok) {
+            list(findings);
+        }
+        out_ += "<div class=\"sites\">\n";
         for (std::size_t i = 0; i < map_.sites.size(); ++i) {
             site(map_.sites[i]);
         }
@@ -70,7 +103,9 @@ public:
         out_ += page::votes(map_);
         preview();
         out_ += page::capacity(map_);
-        list(findings);
+        if (ok) {
+            list(findings);
+        }
         out_ += "</main></body></html>\n";
         return std::move(out_);
     }
@@ -88,7 +123,8 @@ private:
             }
             out_ += fmt::format("<h3>{} <span class=\"{}\">{}</span></h3>",
                                 escape_markup(node.node->name),
-                                node.state == "online" ? "ok" : "bad", escape_markup(node.state));
+                                node.state == "online" ? "ok" : (node.planned ? "warn" : "bad"),
+                                escape_markup(node.state));
             const std::int64_t usable = node.node->usable_mib();
             if (node.node->compute && usable > 0 && !is_beyond_cut(map_, node.node->name)) {
                 constexpr std::int64_t nearly_full = 90;
@@ -105,13 +141,17 @@ private:
         }
         std::string stopped;
         std::string beyond;
+        bool planned = true;
         for (const VmEntry& entry : map_.vms) {
             if (entry.node.empty() && entry.vm->home == name) {
                 (entry.place == Place::beyond ? beyond : stopped) += page::vm_box(map_, entry);
+                planned = planned && (entry.disabled || entry.place == Place::beyond);
             }
         }
         out_ += beyond.empty() ? "" : "<h3>running in the other partition</h3>" + beyond;
-        out_ += stopped.empty() ? "" : "<h3 class=\"bad\">not running</h3>" + stopped;
+        out_ += stopped.empty() ? ""
+                                : fmt::format("<h3{}>not running</h3>{}",
+                                              planned ? "" : " class=\"bad\"", stopped);
         out_ += "</section>\n";
     }
 
@@ -135,11 +175,7 @@ private:
                 "<tr><td><span class=\"vm {}\">{}</span></td><td data-label=\"home:\">{}</td>"
                 "<td data-label=\"promoted:\" class=\"{}\">{}</td><td>{}</td></tr>\n",
                 page::colour(map_, lun.lun->home), escape_markup(lun.lun->name),
-                escape_markup(lun.lun->home), lun.place == Place::home ? "ok" : "bad",
-                lun.place == Place::beyond ? "beyond the cut"
-                : lun.promoted_on.empty()  ? "nowhere"
-                                           : escape_markup(lun.promoted_on),
-                copies);
+                escape_markup(lun.lun->home), lun_class(lun), lun_words(lun), copies);
         }
         out_ += "</table></section>\n";
     }
@@ -177,11 +213,14 @@ private:
             out_ += "<p class=\"ok\">none</p>";
         }
         for (const Finding& finding : findings) {
-            out_ += fmt::format(
-                "<p><b class=\"{}\">{}</b> {} <code>{}</code><br>{}<br><i>{}</i></p>\n",
-                finding.severity == Severity::notice ? "ok" : "bad", to_string(finding.severity),
-                escape_markup(finding.where), escape_markup(finding.code),
-                escape_markup(finding.problem), escape_markup(finding.remedy));
+            out_ +=
+                fmt::format("<p><b class=\"{}\">{}</b> {} <code>{}</code><br>{}<br><i>{}</i></p>\n",
+                            finding.severity == Severity::notice
+                                ? "ok"
+                                : (finding.severity == Severity::warning ? "warn" : "bad"),
+                            is_outage(finding) ? "outage" : to_string(finding.severity),
+                            escape_markup(finding.where), escape_markup(finding.code),
+                            escape_markup(finding.problem), escape_markup(finding.remedy));
         }
         out_ += "</section>\n";
     }
@@ -206,8 +245,8 @@ std::string failure_to_html(std::string_view reason, std::string_view seen_at) {
 namespace twinsite::site::page {
 
 const std::string_view style = R"(
-:root{color-scheme:light dark;--bg:#fff;--fg:#1b1f24;--box:#f3f5f8;--line:#c8d0da;--home0:#b3261e;--home1:#1f5fbf;--bad:#b3261e;--ok:#1a6e38}
-@media(prefers-color-scheme:dark){:root{--bg:#14171b;--fg:#e6e9ee;--box:#1e242b;--line:#3a4450;--home0:#ff8a80;--home1:#82b1ff;--bad:#ff8a80;--ok:#7bd89a}}
+:root{color-scheme:light dark;--bg:#fff;--fg:#1b1f24;--box:#f3f5f8;--line:#c8d0da;--home0:#b3261e;--home1:#1f5fbf;--bad:#b3261e;--ok:#1a6e38;--warn:#7d5200}
+@media(prefers-color-scheme:dark){:root{--bg:#14171b;--fg:#e6e9ee;--box:#1e242b;--line:#3a4450;--home0:#ff8a80;--home1:#82b1ff;--bad:#ff8a80;--ok:#7bd89a;--warn:#f0c060}}
 *{box-sizing:border-box}
 body{background:var(--bg);color:var(--fg);font:16px/1.4 system-ui,sans-serif;margin:1rem auto;padding:0 1rem;max-width:72rem;overflow-wrap:anywhere}
 .sites{display:grid;grid-template-columns:repeat(auto-fit,minmax(min(17rem,100%),1fr));gap:1rem}
@@ -217,7 +256,7 @@ h1{font-size:1.4rem}h2{font-size:1.15rem;margin:.2rem 0 .5rem}h3{font-size:1rem;
 .vm{display:inline-block;border:2px solid;border-left-width:.5rem;border-radius:.4rem;padding:.1rem .5rem;margin:.15rem .2rem .15rem 0;max-width:100%}
 .home0{border-color:var(--home0)}.home1{border-color:var(--home1)}.bad{color:var(--bad);font-weight:600}.ok{color:var(--ok)}
 table{border-collapse:collapse;width:100%}td,th{border-bottom:1px solid var(--line);padding:.25rem .4rem;text-align:left;vertical-align:top;min-width:4em}
-.part{margin-top:1rem}
+.part{margin:1rem 0}.warn{color:var(--warn);font-weight:600}.verdict{text-transform:uppercase}
 nav{margin:.4rem 0 .8rem}nav a{color:var(--home1);display:inline-block;padding:.2rem .8rem .2rem 0}
 .wire{display:grid;grid-template-columns:minmax(0,1fr) clamp(2.5rem,14vw,9rem) minmax(0,1fr);padding:.5rem 0;border-top:1px solid var(--line)}
 .wire .lun{border-width:2px;border-style:solid;border-radius:.4rem;padding:.2rem .5rem;align-self:center}

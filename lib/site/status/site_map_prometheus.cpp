@@ -110,6 +110,49 @@ std::string headroom(const SiteMap& map) {
     return out;
 }
 
+std::string backup_metrics(const SiteMap& map) {
+    constexpr std::string_view name = "ha_cluster_twinsite_vm_last_backup_timestamp_seconds";
+    std::string out;
+    for (const VmEntry& vm : map.vms) {
+        if (!vm.backed_up) {
+            continue;
+        }
+        if (out.empty()) {
+            head(out, name, "Time of the last good backup; 0 if a scheduled VM has none");
+        }
+        out +=
+            fmt::format("{}{{vm=\"{}\"}} {}\n", name, prometheus_label(vm.vm->name), *vm.backed_up);
+    }
+    return out;
+}
+
+std::string finding_metrics(const std::vector<Finding>& findings) {
+    std::string out;
+    head(out, "ha_cluster_twinsite_verdict",
+         "The worst finding: 0 ok, 1 warning, 2 error, 3 outage");
+    out += fmt::format("ha_cluster_twinsite_verdict {}\n", static_cast<int>(verdict_of(findings)));
+    std::set<std::string> labels; // a series must not appear twice
+    for (const Finding& finding : findings) {
+        labels.insert(fmt::format(R"(code="{}",severity="{}",outage="{}",where="{}")", finding.code,
+                                  to_string(finding.severity), is_outage(finding),
+                                  prometheus_label(finding.where)));
+    }
+    head(out, "ha_cluster_twinsite_finding", "1 for each finding");
+    for (const std::string& each : labels) {
+        out += fmt::format("ha_cluster_twinsite_finding{{{}}} 1\n", each);
+    }
+    std::map<std::pair<std::string, std::string>, int> counts;
+    for (const Finding& finding : findings) {
+        ++counts[{finding.code, std::string(to_string(finding.severity))}];
+    }
+    head(out, "ha_cluster_twinsite_findings", "Findings by code");
+    for (const auto& [key, count] : counts) {
+        out += fmt::format("ha_cluster_twinsite_findings{{code=\"{}\",severity=\"{}\"}} {}\n",
+                           key.first, key.second, count);
+    }
+    return out;
+}
+
 } // namespace
 
 std::string to_prometheus(const SiteMap& map, const std::vector<Finding>& findings) {
@@ -164,16 +207,7 @@ std::string to_prometheus(const SiteMap& map, const std::vector<Finding>& findin
         out += fmt::format("ha_cluster_twinsite_vm_apart_from_lun{{vm=\"{}\"}} {}\n",
                            prometheus_label(vm.vm->name), vm.apart ? 1 : 0);
     }
-    std::map<std::pair<std::string, std::string>, int> counts;
-    for (const Finding& finding : findings) {
-        ++counts[{finding.code, std::string(to_string(finding.severity))}];
-    }
-    head(out, "ha_cluster_twinsite_findings", "Findings by code");
-    for (const auto& [key, count] : counts) {
-        out += fmt::format("ha_cluster_twinsite_findings{{code=\"{}\",severity=\"{}\"}} {}\n",
-                           key.first, key.second, count);
-    }
-    return out;
+    return out + backup_metrics(map) + finding_metrics(findings);
 }
 
 } // namespace twinsite::site

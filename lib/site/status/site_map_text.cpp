@@ -5,6 +5,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <map>
 
 namespace twinsite::site {
@@ -37,9 +38,15 @@ void add_place(Place place, const std::string& home, Row& row) {
     }
 }
 
-void add_fault(const std::string& fault, Row& row) {
-    if (!fault.empty()) {
-        row.push_back({fmt::format("[{}]", fault), Tone::bad});
+/// ACTIVE: the row so far suggests that the VM or LUN is in service.
+void add_fault(const auto& entry, bool active, Row& row) {
+    if (!entry.fault.empty()) {
+        row.push_back({fmt::format("[{}]", entry.fault), Tone::bad});
+    }
+    if (active && !entry.outage.empty() && entry.place != Place::unknown) {
+        row.push_back({"UNAVAILABLE", Tone::bad});
+    } else if (active && !entry.degraded.empty()) {
+        row.push_back({"DEGRADED", Tone::warning});
     }
 }
 
@@ -49,7 +56,9 @@ void add_lun(const SiteMap& map, const LunEntry& lun, std::vector<Row>& rows) {
         rows.push_back({{"LUN"}, {lun.lun->name}, {"continues in the other partition"}});
         return;
     }
-    if (lun.promoted_on.empty()) {
+    if (lun.disabled && lun.served_on.empty()) {
+        row.push_back({"disabled"});
+    } else if (lun.promoted_on.empty()) {
         row.push_back({fmt::format("NOT PROMOTED (home {})", lun.lun->home), Tone::bad});
     } else {
         row.push_back({fmt::format("promoted on {}", lun.promoted_on)});
@@ -57,7 +66,7 @@ void add_lun(const SiteMap& map, const LunEntry& lun, std::vector<Row>& rows) {
                                             : Cell{fmt::format("served on {}", lun.served_on)});
         add_place(lun.place, lun.lun->home, row);
     }
-    add_fault(lun.fault, row);
+    add_fault(lun, !lun.served_on.empty(), row);
     rows.push_back(std::move(row));
     for (const CopyEntry& copy : lun.copies) {
         const bool good = copy.running && copy.state == CopyState::good;
@@ -82,13 +91,15 @@ void add_lun(const SiteMap& map, const LunEntry& lun, std::vector<Row>& rows) {
     }
 }
 
-Row vm_row(const VmEntry& vm) {
+Row vm_row(const SiteMap& map, const VmEntry& vm) {
     Row row{{"VM"}, {vm.vm->name}};
     if (vm.place == Place::beyond) {
         row.push_back({"continues in the other partition"});
         return row;
     }
-    if (vm.node.empty()) {
+    if (vm.disabled && vm.node.empty()) {
+        row.push_back({"disabled"});
+    } else if (vm.node.empty()) {
         row.push_back({fmt::format("NOT RUNNING (home {})", vm.vm->home), Tone::bad});
     } else {
         row.push_back({fmt::format("on {}", vm.node)});
@@ -97,7 +108,14 @@ Row vm_row(const VmEntry& vm) {
             row.push_back({"APART from its LUN", Tone::warning});
         }
     }
-    add_fault(vm.fault, row);
+    add_fault(vm, !vm.node.empty(), row);
+    if (vm.backed_up) {
+        row.push_back(
+            {*vm.backed_up == 0
+                 ? "no backup"
+                 : fmt::format("backup {} h ago",
+                               std::max<std::int64_t>(map.now - *vm.backed_up, 0) / 3600)});
+    }
     return row;
 }
 
@@ -147,7 +165,7 @@ std::string to_text(const SiteMap& map, bool colour) {
         }
         for (const VmEntry& vm : map.vms) {
             if ((vm.site.empty() ? vm.vm->home : vm.site) == site) {
-                rows.push_back(vm_row(vm));
+                rows.push_back(vm_row(map, vm));
             }
         }
         out += fmt::format("\n{}\n", site);

@@ -31,6 +31,9 @@ std::string state_of(const VmEntry& vm) {
         state = "beyond the cut";
         break;
     }
+    if (!vm.degraded.empty()) {
+        state += fmt::format(" (degraded: {})", vm.degraded);
+    }
     return vm.fault.empty() ? state : fmt::format("{} ({})", state, vm.fault);
 }
 

@@ -1,10 +1,13 @@
 // The alert rules and the dashboard ask for metrics that exist, in words that Prometheus knows.
 #include "tests/support/scratch_directory.hpp"
 #include "tests/support/topologies.hpp"
+#include "tests/unit/assessment/healthy_cluster.hpp"
+#include "twinsited/metrics.hpp"
 
 #include <twinsite/base/file.hpp>
 #include <twinsite/base/text.hpp>
 #include <twinsite/process/command.hpp>
+#include <twinsite/site/assessment.hpp>
 #include <twinsite/site/site_map.hpp>
 
 #include <fmt/format.h>
@@ -50,6 +53,7 @@ std::string every_metric() {
     state.resources["mirror_red"] = {
         .id = "mirror_red", .running = {{"rz1-a", true}}, .pending = ""};
     site::SiteMap map = site::map_sites(topology, state);
+    map.vms.front().backed_up = 1790000000;
     map.quorum = site::Quorum{
         .quorate = true, .own_id = 1, .links = {{2, 0, true}}, .voters = {{1, true, true}}};
     return site::to_prometheus(map, {{"vm-away-from-home", site::Severity::warning, "", "", ""}});
@@ -80,7 +84,7 @@ protected:
 };
 
 TEST(Monitoring, only_metrics_that_exist_are_asked_for) {
-    const Names told = metrics_in(every_metric());
+    const Names told = metrics_in(every_metric() + daemon::Metrics().text({}));
     for (const char* file : {"twinsite.rules.yml", "grafana.json"}) {
         const Names asked = metrics_in(text_of(file));
         EXPECT_THAT(asked, Not(::testing::IsEmpty()));
@@ -98,6 +102,88 @@ TEST_F(Promtool, each_alert_comes_when_it_should_and_not_before) {
     const auto test = scratch.write("test.yml", read_file(TWINSITE_RULES_TEST).value());
     const auto tried = run({"test", "rules", test});
     EXPECT_EQ(tried.exit_code, 0) << tried.out << tried.err;
+}
+
+/// A promtool test: after MINUTES of METRICS, exactly ALERTS fire among those that SELECTOR
+/// matches.
+nlohmann::json rule_case(const std::string& name, const std::string& metrics, int minutes,
+                         const Names& alerts, const std::string& selector = {}) {
+    using nlohmann::json;
+    json series = json::array();
+    for (const std::string_view line : lines(metrics)) {
+        if (const auto blank = line.rfind(' '); line.starts_with("ha_cluster_")) {
+            series.push_back({{"series", line.substr(0, blank)},
+                              {"values", fmt::format("{}+0x{}", line.substr(blank + 1), minutes)}});
+        }
+    }
+    json expected = json::array();
+    for (const std::string& alert : alerts) {
+        expected.push_back({{"labels", fmt::format("{{alertname=\"{}\"}}", alert)}, {"value", 1}});
+    }
+    const json query = {
+        {"expr", fmt::format("max by (alertname) (ALERTS{{alertstate=\"firing\",{}}}) # {}",
+                             selector, name)},
+        {"eval_time", fmt::format("{}m", minutes)},
+        {"exp_samples", expected}};
+    return {
+        {"interval", "1m"}, {"input_series", series}, {"promql_expr_test", json::array({query})}};
+}
+
+class Rules : public Promtool, public testing::HealthyCluster {
+protected:
+    nlohmann::json cases = nlohmann::json::array();
+
+    void expect_after(int minutes, const std::string& name, const Names& alerts) {
+        const auto assessed = site::assess(topology, snapshot);
+        cases.push_back(
+            rule_case(name, site::to_prometheus(assessed.map, assessed.findings), minutes, alerts));
+    }
+    void verify() {
+        const nlohmann::json file = {{"rule_files", {(folder / "twinsite.rules.yml").string()}},
+                                     {"evaluation_interval", "1m"},
+                                     {"tests", cases}};
+        const auto tried = run({"test", "rules", scratch.write("test.yml", file.dump(1))});
+        EXPECT_EQ(tried.exit_code, 0) << tried.out << tried.err;
+    }
+};
+
+TEST_F(Rules, each_error_finding_fires_one_critical_alert) {
+    site::SiteMap map;
+    map.quorate = true;
+    for (const site::FindingKind& kind : site::finding_kinds()) {
+        const site::Finding finding{std::string(kind.code), site::Severity::error, "a\"b", "", ""};
+        cases.push_back(rule_case(finding.code, site::to_prometheus(map, {finding, finding}), 3,
+                                  {site::is_outage(finding) ? "TwinsiteOutage" : "TwinsiteError"},
+                                  "severity=\"critical\""));
+    }
+    verify();
+}
+
+TEST_F(Rules, faults_fire_once_they_last) {
+    resource("vm_rot").running.clear();
+    expect_after(1, "a restart", {});
+    expect_after(3, "a VM is down", {"TwinsiteOutage"});
+    reset();
+    degrade("vm_rot", "rz1-a", "the guest agent is not responding");
+    expect_after(16, "degraded", {"TwinsiteWarning"});
+    reset();
+    evacuate_rz1();
+    node("rz1-a").online = node("rz1-b").online = false;
+    expect_after(16, "a site has failed", {"TwinsiteNodeDown", "TwinsiteCopyNotGood"});
+    verify();
+}
+
+TEST_F(Rules, planned_work_is_quiet_unless_recovery_stays_off) {
+    evacuate_rz1();
+    node("rz1-a").standby = node("rz1-b").standby = true;
+    resource("vm_cyan").running.clear();
+    resource("vm_cyan").disabled = true;
+    expect_after(245, "a drained site and a disabled VM", {});
+    reset();
+    snapshot.state.properties["maintenance-mode"] = "true";
+    expect_after(60, "maintenance", {});
+    expect_after(245, "forgotten maintenance", {"TwinsiteLastingWarning"});
+    verify();
 }
 
 /// Prometheus' own engine, fed with what twinsite prints.

@@ -58,3 +58,17 @@ tests:
             exp_annotations:
               summary: Not all VMs can restart if site rz1 fails
               description: -64 MiB would be left. The VMs with the lowest priority would stay down.
+  - name: a stray instance that twinsited kills
+    interval: 1m
+    input_series:
+      - { series: 'ha_cluster_twinsite_quorate', values: '1x30' }
+      - { series: 'ha_cluster_twinsite_vm_stray_instances{state="stray"}', values: '1x4 0x25' }
+      - { series: 'ha_cluster_twinsite_vm_instances_ended_total', values: '0x4 1x25' }
+    promql_expr_test:
+      - expr: max by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 3m
+        exp_samples: [ { labels: '{alertname="TwinsiteStrayInstance"}', value: 1 } ]
+      - expr: max by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 10m
+        exp_samples: [ { labels: '{alertname="TwinsiteInstanceEnded"}', value: 1 } ]
+      - { expr: ALERTS, eval_time: 30m, exp_samples: [] }
