@@ -1,0 +1,195 @@
+#include "cli/commands/status.hpp"
+
+#include "cli/frontend/output.hpp"
+
+#include <twinsite/base/file.hpp>
+#include <twinsite/operations/inspection.hpp>
+#include <twinsite/operations/load_history.hpp>
+
+#include <fmt/format.h>
+#include <unistd.h>
+
+#include <cstdio>
+#include <nlohmann/json.hpp>
+
+namespace twinsite::cli {
+
+namespace {
+
+struct StatusFlags {
+    std::string file; ///< for the page or the metrics
+    bool watch = false;
+    bool nodes = false;
+};
+
+bool wants_page_or_metrics(const Context& context) {
+    return context.output == "html" || context.output == "prometheus";
+}
+
+void print_sentences(const std::vector<std::string>& sentences) {
+    for (const std::string& sentence : sentences) {
+        fmt::print("{}\n", sentence);
+    }
+}
+
+/// The state is unknown, so the old content of FILE must not pass for current.
+void withdraw_status(const Context& context, const std::string& file, std::string_view reason) {
+    const std::string now = local_time(context.env.unix_time_ms() / 1000);
+    if (!file.empty() &&
+        (context.output != "html" || !replace_file(file, site::failure_to_html(reason, now)))) {
+        remove_file(file);
+    }
+}
+
+Exit show_status(const Context& context, const StatusFlags& flags, const site::Topology& topology) {
+    const auto status = operations::read_status(context.env, topology, flags.nodes);
+    if (!status) {
+        withdraw_status(context, flags.file, status.error().message);
+        return report(context, status.error(), Exit::cluster);
+    }
+    if (context.json) {
+        print_json(operations::to_json(*status), context.one_line);
+    } else if (wants_page_or_metrics(context)) {
+        const std::string text = context.output == "html"
+                                     ? site::to_html(status->map, status->findings)
+                                     : site::to_prometheus(status->map, status->findings);
+        if (flags.file.empty()) {
+            fmt::print("{}", text);
+        } else if (const auto written = replace_file(flags.file, text); !written) {
+            return report(context, written.error(), Exit::usage);
+        }
+    } else {
+        fmt::print("{}\n", site::to_text(status->map, context.colour));
+        print_findings(context, status->findings);
+        print_sentences(status->not_compared);
+    }
+    return exit_for(status->findings);
+}
+
+Result<Exit> status_action(Context& context, const StatusFlags& flags) {
+    const auto topology = operations::load_topology(context.env);
+    if (!topology) {
+        withdraw_status(context, flags.file,
+                        "its topology file is invalid; run \"twinsite check\" for details");
+        return fail(topology.error());
+    }
+    context.one_line = flags.watch;
+    const bool clears = flags.watch && !context.json && ::isatty(STDOUT_FILENO) == 1;
+    for (;;) {
+        fmt::print("{}", clears ? "\x1b[H\x1b[2J" : "");
+        const Exit shown = show_status(context, flags, *topology);
+        if (!flags.watch || std::fflush(stdout) != 0) {
+            return shown; // main() reports a failed write
+        }
+        context.env.clock.pause(std::chrono::seconds(2));
+    }
+}
+
+void add_status_command(Command& root) {
+    Command& command = root.command("status", "Show what runs where, and any problems");
+    auto& flags = command.values<StatusFlags>();
+    command.formats = {"html", "prometheus"};
+    command.options = {{"--watch", &flags.watch, "Refresh every two seconds"},
+                       {.names = "--nodes",
+                        .target = &flags.nodes,
+                        .help = "Also compare the files and clocks of all nodes over ssh",
+                        .excludes = {"--watch"}},
+                       {.names = "--write",
+                        .target = &flags.file,
+                        .help = "Write the HTML page or the metrics to this file atomically",
+                        .type = "FILE"}};
+    command.validate = [&flags](Context& context) {
+        return flags.file.empty() || wants_page_or_metrics(context)
+                   ? ""
+                   : "--write: needs --output html or --output prometheus";
+    };
+    command.action = [&flags](Context& context) { return status_action(context, flags); };
+}
+
+void print_capacity(const site::CapacityReport& report) {
+    if (!report.known) {
+        fmt::print("capacity: not checked, \"memory_mib\" is not set for every compute node\n");
+        return;
+    }
+    for (const auto& loss : report.losses) {
+        fmt::print("capacity: loss of {} {}: {} ({} MiB displaced, {} MiB free){}{}\n",
+                   loss.is_site ? "site" : "host", loss.name, site::to_string(loss.verdict),
+                   loss.displaced_mib, loss.free_mib, loss.reason.empty() ? "" : ": ", loss.reason);
+    }
+    for (const auto& site : report.headroom) {
+        fmt::print("capacity: {} can take one more VM of up to {} MiB\n", site.site,
+                   site.largest_vm_mib);
+    }
+}
+
+Exit show_check(const Context& context, const operations::CheckReport& checked) {
+    if (context.json) {
+        print_json(operations::to_json(checked));
+        return exit_for(checked.findings);
+    }
+    print_findings(context, checked.findings);
+    if (checked.capacity) {
+        print_capacity(*checked.capacity);
+    }
+    print_sentences(checked.not_compared);
+    if (checked.findings.empty()) {
+        fmt::print("{}: no {}problems found\n", context.env.topology_file,
+                   checked.not_compared.empty() ? "" : "other ");
+    }
+    return exit_for(checked.findings);
+}
+
+void add_check_command(Command& root) {
+    Command& command =
+        root.command("check", "Check the topology for errors and missing failover capacity");
+    auto& request = command.values<operations::CheckRequest>();
+    auto& file = command.values<std::string>();
+    command.options = {
+        {"FILE", &file, "Same as --topology FILE"},
+        {"--live", &request.live, "Also compare the running cluster with the topology"},
+        {"--vm-config-dir", &request.vm_config_dir,
+         "Directory with copies of the domain XMLs, as VM.xml"}};
+    command.action = [&request, &file](Context& context) -> Result<Exit> {
+        if (!file.empty()) {
+            context.env.topology_file = file;
+        }
+        return show_check(context, TRY(operations::check_topology(context.env, request)));
+    };
+}
+
+void add_inventory_command(Command& root) {
+    Command& command =
+        root.command("inventory", "List all VMs with their hosts, memory, disks and networks");
+    auto& csv = command.values<bool>();
+    auto& rates = command.values<bool>();
+    command.options = {{"--csv", &csv, "Print CSV"},
+                       {"--rates", &rates, "Include last week's CPU, disk and network usage"}};
+    command.validate = [&csv](Context& context) {
+        return csv && context.json ? "--csv: cannot be combined with --output json" : "";
+    };
+    command.action = [&csv, &rates](Context& context) -> Result<Exit> {
+        const auto vms = TRY(operations::read_inventory(context.env, rates));
+        if (context.json) {
+            print_json(operations::to_json(vms));
+        } else {
+            fmt::print("{}", csv ? site::to_csv(vms) : site::to_text(vms, context.colour));
+        }
+        return Exit::fine;
+    };
+}
+
+} // namespace
+
+void add_status_commands(Command& root) {
+    add_status_command(root);
+    add_check_command(root);
+    add_whatif_command(root);
+    add_inventory_command(root);
+    add_explain_command(root);
+    root.command("load-history", "").action = [](Context& context) -> Result<Exit> {
+        fmt::print("{}", TRY(operations::local_load_history(context.env)));
+        return Exit::fine;
+    };
+}
+
+} // namespace twinsite::cli

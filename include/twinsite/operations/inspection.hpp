@@ -1,0 +1,41 @@
+// The read-only commands `status`, `check` and `inventory`.
+#pragma once
+
+#include <twinsite/operations/environment.hpp>
+#include <twinsite/site/assessment.hpp>
+#include <twinsite/site/capacity.hpp>
+#include <twinsite/site/vm_list.hpp>
+
+#include <string>
+#include <vector>
+
+namespace twinsite::operations {
+
+struct StatusReport {
+    site::SiteMap map;
+    std::vector<site::Finding> findings; ///< sorted
+    bool all_nodes = false;
+    std::vector<std::string> not_compared{}; ///< a sentence for each check that was not possible
+};
+/// ALL_NODES: also asks the other nodes, over ssh. TOPOLOGY must outlive the report.
+Result<StatusReport> read_status(Environment& env, const site::Topology& topology,
+                                 bool all_nodes = false);
+Json to_json(const StatusReport& report);
+
+struct CheckRequest {
+    bool live = false;
+    std::string vm_config_dir{}; ///< copies of the domain XMLs, for a host that is not a node
+};
+struct CheckReport {
+    std::vector<site::Finding> findings;            ///< sorted
+    std::optional<site::CapacityReport> capacity{}; ///< nothing if the topology is invalid
+    std::vector<std::string> not_compared{};
+};
+Result<CheckReport> check_topology(Environment& env, const CheckRequest& request);
+Json to_json(const CheckReport& report);
+
+/// RATES: with last week's load, from all nodes.
+Result<std::vector<site::ListedVm>> read_inventory(Environment& env, bool rates);
+Json to_json(const std::vector<site::ListedVm>& vms);
+
+} // namespace twinsite::operations

@@ -1,0 +1,18 @@
+// Each node's load during the last week: a ring of one file per hour.
+#pragma once
+
+#include <twinsite/operations/environment.hpp>
+#include <twinsite/site/load.hpp>
+
+namespace twinsite::operations {
+
+/// Records this node's load since the last call.
+Status sample_load(Environment& env, const site::Topology& topology);
+
+/// This node's week, as collect_load() reads it.
+Result<std::string> local_load_history(const Environment& env);
+
+/// The load of all nodes. Fails if one is unreachable, because its VMs would look idle.
+Result<site::Load> collect_load(Environment& env, const site::Topology& topology);
+
+} // namespace twinsite::operations

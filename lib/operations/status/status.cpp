@@ -1,0 +1,203 @@
+#include <twinsite/base/text.hpp>
+#include <twinsite/operations/inspection.hpp>
+#include <twinsite/operations/json.hpp>
+#include <twinsite/operations/live.hpp>
+#include <twinsite/operations/machines.hpp>
+#include <twinsite/operations/runner.hpp>
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <iterator>
+#include <nlohmann/json.hpp>
+
+namespace twinsite::operations {
+
+namespace {
+
+Json map_nodes_json(const site::SiteMap& map) {
+    Json nodes = Json::array();
+    for (const auto& node : map.nodes) {
+        nodes.push_back({{"name", node.node->name},
+                         {"site", node.node->site},
+                         {"state", node.state},
+                         {"used_mib", node.used_mib},
+                         {"usable_mib", node.node->usable_mib()}});
+    }
+    return nodes;
+}
+
+Json map_luns_json(const site::SiteMap& map) {
+    Json luns = Json::array();
+    for (const auto& lun : map.luns) {
+        Json copies = Json::array();
+        for (const auto& copy : lun.copies) {
+            copies.push_back({{"node", copy.node},
+                              {"state", std::string(site::to_string(copy.state))},
+                              {"running", copy.running}});
+            if (copy.pool_percent) {
+                copies.back()["pool_used_percent"] = *copy.pool_percent;
+            }
+        }
+        luns.push_back({{"name", lun.lun->name},
+                        {"home", lun.lun->home},
+                        {"place", std::string(site::to_string(lun.place))},
+                        {"promoted_on", lun.promoted_on},
+                        {"served_on", lun.served_on},
+                        {"site", lun.site},
+                        {"copies", std::move(copies)},
+                        {"trouble", lun.fault},
+                        {"disabled", lun.disabled},
+                        {"degraded", lun.degraded},
+                        {"outage", lun.outage}});
+        if (const std::string& node = lun.lun->mirror.tiebreaker; !node.empty()) {
+            luns.back()["tiebreaker"] = {{"node", node}, {"running", !lun.tiebreaker_missing}};
+        }
+        if (lun.behind_kib) {
+            luns.back()["behind_kib"] = *lun.behind_kib;
+        }
+        if (lun.verified) {
+            luns.back()["verified"] = *lun.verified;
+        }
+    }
+    return luns;
+}
+
+Json map_vms_json(const site::SiteMap& map) {
+    Json vms = Json::array();
+    for (const auto& vm : map.vms) {
+        vms.push_back({{"name", vm.vm->name},
+                       {"home", vm.vm->home},
+                       {"place", std::string(site::to_string(vm.place))},
+                       {"node", vm.node},
+                       {"site", vm.site},
+                       {"apart_from_lun", vm.apart},
+                       {"trouble", vm.fault},
+                       {"disabled", vm.disabled},
+                       {"degraded", vm.degraded},
+                       {"outage", vm.outage}});
+        if (vm.backed_up) {
+            vms.back()["last_backup"] = *vm.backed_up;
+        }
+    }
+    return vms;
+}
+
+Json arbiter_json(const site::Arbiter& arbiter) {
+    Json hosts = Json::object();
+    for (const auto& [name, host] : arbiter.hosts) {
+        hosts[name] = {{"lease", host.lease}, {"lead", host.lead}, {"dead", host.dead}};
+    }
+    return {{"answers", arbiter.answers},
+            {"witness", arbiter.witness},
+            {"votes", arbiter.votes},
+            {"reason", arbiter.reason},
+            {"written_alone", arbiter.written_alone},
+            {"beyond_cut", arbiter.beyond},
+            {"unproven", arbiter.unproven},
+            {"hosts", std::move(hosts)}};
+}
+
+Json quorum_json(const site::Quorum& quorum) {
+    Json links = Json::array();
+    for (const site::Link& link : quorum.links) {
+        links.push_back(
+            {{"node_id", link.node_id}, {"link", link.number}, {"connected", link.connected}});
+    }
+    Json voters = Json::array();
+    for (const site::Voter& voter : quorum.voters) {
+        voters.push_back({{"node_id", voter.node_id},
+                          {"qdevice", voter.client_runs},
+                          {"witness_vote", voter.has_vote}});
+    }
+    return {{"quorate", quorum.quorate},
+            {"votes", quorum.total_votes},
+            {"expected_votes", quorum.expected_votes},
+            {"needed_votes", quorum.needed_votes},
+            {"witness", quorum.witness},
+            {"two_node", quorum.options.two_node},
+            {"links", std::move(links)},
+            {"voters", std::move(voters)}};
+}
+
+site::Finding unfinished_finding(const UnfinishedOperation& operation, const std::string& node) {
+    const std::string command = "twinsite " + printable(operation.request, 1000);
+    const std::string step =
+        operation.step.empty() ? ""
+                               : fmt::format(" at the step \"{}\"", printable(operation.step, 200));
+    if (operation.running) {
+        return {"operation-unfinished", site::Severity::notice, node,
+                fmt::format("\"{}\" is running{}", command, step), ""};
+    }
+    return {"operation-unfinished", site::Severity::warning, node,
+            fmt::format("\"{}\" is unfinished: it stopped{}{}", command, step,
+                        operation.error.empty() ? "" : ": " + printable(operation.error, 300)),
+            fmt::format("On {}, run \"{} --yes\" to continue it, or \"twinsite history --dismiss\" "
+                        "to abandon it.",
+                        node, command)};
+}
+
+void add_unfinished_findings(Environment& env, const site::Topology& topology,
+                             StatusReport& report) {
+    const auto operations = report.all_nodes && topology.node(env.node) != nullptr
+                                ? unfinished_operations(env, topology)
+                                : unfinished_operations(env);
+    if (!operations) {
+        report.not_compared.push_back("unfinished operations not checked: " +
+                                      operations.error().message);
+        return;
+    }
+    for (const UnfinishedOperation& each : *operations) {
+        report.findings.push_back(
+            unfinished_finding(each, each.node.empty() ? env.node : each.node));
+    }
+}
+
+} // namespace
+
+Result<StatusReport> read_status(Environment& env, const site::Topology& topology, bool all_nodes) {
+    auto live = TRY(read_cluster(env));
+    site::ClusterSnapshot snapshot{.cib = std::move(live.cib),
+                                   .state = std::move(live.state),
+                                   .now = env.unix_time_ms() / 1000};
+    if (auto votes = env.cluster.quorum()) {
+        snapshot.quorum = *std::move(votes);
+    }
+    if (topology.policy.isolation == site::Isolation::arbitrated) {
+        snapshot.arbiter = env.cluster.arbiter();
+    }
+    auto assessed = site::assess(topology, snapshot);
+    StatusReport report{std::move(assessed.map), std::move(assessed.findings), all_nodes};
+    report.map.seen_at = local_time(snapshot.now);
+    if (all_nodes) {
+        auto compared = compare_nodes(env, topology);
+        std::ranges::move(compared.findings, std::back_inserter(report.findings));
+        report.not_compared = std::move(compared.left_out);
+    }
+    add_unfinished_findings(env, topology, report);
+    site::sort_findings(report.findings);
+    return report;
+}
+
+Json to_json(const StatusReport& report) {
+    const site::SiteMap& map = report.map;
+    Json json{{"cluster", map.cluster},
+              {"verdict", std::string(site::to_string(site::verdict_of(report.findings)))},
+              {"quorate", map.quorate},
+              {"dc", map.dc},
+              {"sites", map.sites},
+              {"nodes", map_nodes_json(map)},
+              {"luns", map_luns_json(map)},
+              {"vms", map_vms_json(map)},
+              {"findings", to_json(report.findings)},
+              {"quorum", map.quorum ? quorum_json(*map.quorum) : Json()}};
+    if (report.all_nodes || !report.not_compared.empty()) {
+        json["not_compared"] = report.not_compared;
+    }
+    if (map.arbiter) {
+        json["arbiter"] = arbiter_json(*map.arbiter);
+    }
+    return json;
+}
+
+} // namespace twinsite::operations

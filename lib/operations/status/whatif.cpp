@@ -1,0 +1,237 @@
+#include <twinsite/base/text.hpp>
+#include <twinsite/cluster/simulation.hpp>
+#include <twinsite/operations/json.hpp>
+#include <twinsite/operations/live.hpp>
+#include <twinsite/operations/whatif.hpp>
+#include <twinsite/site/check.hpp>
+#include <twinsite/site/ids.hpp>
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <iterator>
+#include <nlohmann/json.hpp>
+
+namespace twinsite::operations {
+
+namespace {
+
+Status take_vm_setting(site::Vm& vm, const std::string& key, const std::string& value) {
+    if (key == "memory_mib") {
+        const auto mib = TRY(parse_integer(value, 1, 1LL << 40));
+        vm.memory_mib = mib;
+    } else if (key == "home") {
+        vm.home = value;
+    } else if (key == "name") {
+        vm.name = value;
+    } else if (key == "lun") {
+        vm.luns.push_back(value);
+    } else {
+        return bad_request(fmt::format("--add-vm takes memory_mib, home, name and lun, not \"{}\"",
+                                       printable(key)));
+    }
+    return {};
+}
+
+Status check_simulated_luns(const site::Topology& topology, const site::Vm& vm) {
+    std::vector<std::string> known;
+    for (const site::Lun& lun : topology.luns) {
+        known.push_back(lun.name);
+    }
+    for (const std::string& lun : vm.luns) {
+        if (std::find(known.begin(), known.end(), lun) == known.end()) {
+            const std::string near = nearest(lun, known);
+            return bad_request(
+                fmt::format("--add-vm: there is no LUN \"{}\"{}", printable(lun),
+                            near.empty() ? "" : fmt::format("; did you mean \"{}\"?", near)));
+        }
+    }
+    return {};
+}
+
+Status check_added_vm(const site::Topology& topology, const site::Vm& vm) {
+    const auto& sites = topology.sites;
+    if (std::find(sites.begin(), sites.end(), vm.home) == sites.end()) {
+        return bad_request(fmt::format("--add-vm needs home=SITE, one of: {}", join(sites, ", ")));
+    }
+    if (vm.memory_mib == 0) {
+        return bad_request("--add-vm needs memory_mib=N, the memory of the VM");
+    }
+    if (std::any_of(topology.vms.begin(), topology.vms.end(),
+                    [&](const site::Vm& each) { return each.name == vm.name; })) {
+        return bad_request(
+            fmt::format("--add-vm: the VM \"{}\" already exists; choose another name=NAME",
+                        printable(vm.name)));
+    }
+    return check_simulated_luns(topology, vm);
+}
+
+/// TEXT, "memory_mib=2048,home=rz1[,name=N][,lun=L]", as one more VM at the end of TOPOLOGY.
+Status add_simulated_vm(site::Topology& topology, const std::string& text) {
+    site::Vm vm;
+    vm.name = "new";
+    for (const std::string& pair : split(text, ",")) {
+        const auto equals = pair.find('=');
+        const std::string value = equals == std::string::npos ? "" : pair.substr(equals + 1);
+        TRY(take_vm_setting(vm, pair.substr(0, equals), value));
+    }
+    TRY(check_added_vm(topology, vm));
+    if (vm.luns.empty()) {
+        const auto lun = std::find_if(topology.luns.begin(), topology.luns.end(),
+                                      [&](const site::Lun& each) { return each.home == vm.home; });
+        if (lun == topology.luns.end()) {
+            return bad_request(
+                fmt::format("--add-vm needs lun=NAME: no LUN has the home site {}", vm.home));
+        }
+        vm.luns.push_back(lun->name);
+    }
+    topology.vms.push_back(std::move(vm));
+    return {};
+}
+
+/// FAILURE for Pacemaker, as one of the living nodes sees it.
+cluster::Event scheduler_event(const site::Topology& topology, const site::Failure& failure) {
+    cluster::Event event;
+    std::string_view observer;
+    for (const site::Node& node : topology.nodes) {
+        if (failure.nodes.contains(node.name) || failure.sites.contains(node.site)) {
+            event.failed_nodes.push_back(node.name);
+        } else if (failure.link && node.site != topology.sites.front()) {
+            event.lost_nodes.push_back(node.name);
+        } else if (observer.empty()) {
+            observer = node.name;
+        }
+    }
+    for (const site::Lun& lun : topology.luns) {
+        for (const site::Replica& replica : lun.replicas()) {
+            if (failure.storage.contains(replica.node)) {
+                event.failed_mirrors.push_back({replica.node, site::mirror_id(lun.name)});
+            }
+        }
+    }
+    event.quorum_lost = !observer.empty() && !site::has_quorum(topology, failure, observer);
+    return event;
+}
+
+/// Unreachable nodes are dead if the policy makes them self-fence.
+std::vector<std::string> nodes_dead_after(const site::Topology& topology,
+                                          const cluster::Event& event) {
+    std::vector<std::string> dead = event.failed_nodes;
+    if (topology.policy.isolation == site::Isolation::majority) {
+        std::ranges::copy_if(event.lost_nodes, std::back_inserter(dead),
+                             [&](const auto& node) { return !topology.node(node)->remote; });
+    }
+    return dead;
+}
+
+Json predicted_json(const site::Outcome& outcome) {
+    Json luns = Json::array();
+    for (const auto& lun : outcome.luns) {
+        luns.push_back({{"lun", lun.lun},
+                        {"fate", std::string(site::to_string(lun.fate))},
+                        {"promoted_on", lun.promoted_on},
+                        {"stands_on", lun.stands_on},
+                        {"divergence", lun.divergence},
+                        {"reason", lun.reason}});
+    }
+    Json vms = Json::array();
+    for (const auto& vm : outcome.vms) {
+        vms.push_back({{"vm", vm.vm},
+                       {"fate", std::string(site::to_string(vm.fate))},
+                       {"from", vm.from},
+                       {"to", vm.to},
+                       {"reason", vm.reason}});
+    }
+    return {{"needs_go_live", outcome.needs_go_live},
+            {"luns", std::move(luns)},
+            {"vms", std::move(vms)},
+            {"remarks", outcome.remarks}};
+}
+
+Json times_json(const site::Times& times) {
+    return {{"token_ms", times.token_ms},
+            {"consensus_ms", times.consensus_ms},
+            {"noticed_ms", times.noticed_ms()},
+            {"pause_at_a_cut_ms", times.pause_ms()},
+            {"ended_itself_ms", times.ended_ms()}};
+}
+
+} // namespace
+
+bool WhatIfReport::survives() const {
+    const auto runs = [](const site::VmOutcome& vm) {
+        return vm.fate != site::VmFate::stops && vm.fate != site::VmFate::waits;
+    };
+    return std::ranges::all_of((after_go_live ? *after_go_live : outcome).vms, runs) &&
+           (!capacity || capacity->empty());
+}
+
+Result<WhatIfReport> predict_failure(Environment& env, const WhatIfRequest& request) {
+    WhatIfReport report;
+    report.topology = TRY(load_topology(env));
+    for (const std::string& vm : request.add_vms) {
+        TRY(or_bad_request(add_simulated_vm(report.topology, vm)));
+    }
+    auto failure = TRY(or_bad_request(site::parse_failure(report.topology, request.fail)));
+    report.partition = failure.link;
+    report.outcome = site::what_if(report.topology, failure);
+    if (report.outcome.needs_go_live && !failure.sites.empty()) {
+        failure.confirmed_dead = failure.sites;
+        report.after_go_live = site::what_if(report.topology, failure);
+    }
+    if (!request.add_vms.empty()) {
+        report.capacity = site::check_capacity(report.topology);
+    }
+    return report;
+}
+
+Json to_json(const WhatIfReport& report) {
+    const site::Times times = site::times(report.topology);
+    Json json = predicted_json(report.outcome);
+    json["times"] = times_json(times);
+    if (report.partition && times.ended_ms() > 0) {
+        json["ended_itself_after_seconds"] = times.watchdog_timeout_seconds();
+    }
+    json["written_on_both_sides"] = site::written_on_both_sides(report.topology, report.outcome);
+    if (report.after_go_live) {
+        json["after_go_live"] = predicted_json(*report.after_go_live);
+    }
+    if (report.capacity) {
+        json["findings"] = to_json(*report.capacity);
+    }
+    return json;
+}
+
+Result<LiveWhatIfReport> simulate_failure(Environment& env, const WhatIfRequest& request) {
+    const auto topology = TRY(load_topology(env));
+    if (!request.add_vms.empty()) {
+        return bad_request(
+            "--add-vm cannot be used with --live, because the cluster does not have that VM");
+    }
+    const auto failure = TRY(or_bad_request(site::parse_failure(topology, request.fail)));
+    if (!failure.unpowered.empty()) {
+        return bad_request("power:NAME cannot be used with --live: Pacemaker's scheduler assumes "
+                           "that fencing always succeeds; try it without --live");
+    }
+    auto live = TRY(read_cluster(env));
+    const cluster::Event event = scheduler_event(topology, failure);
+    cluster::happen(live.cib, event);
+    const auto movements = TRY(env.cluster.simulate(live.cib));
+    const auto dead = nodes_dead_after(topology, event);
+    return LiveWhatIfReport{.seen_from = failure.link ? topology.sites.front() : "",
+                            .movements = movements,
+                            .vms_down = site::vms_down(topology, live.state, movements, dead),
+                            .vms_waiting = site::vms_waiting(topology, live.state, movements, dead),
+                            .quorum_lost = event.quorum_lost,
+                            .needs_go_live = site::what_if(topology, failure).needs_go_live};
+}
+
+Json to_json(const LiveWhatIfReport& report) {
+    return {{"movements", to_json(report.movements)},
+            {"vms_down", report.vms_down},
+            {"vms_waiting", report.vms_waiting},
+            {"quorum_lost", report.quorum_lost},
+            {"needs_go_live", report.needs_go_live}};
+}
+
+} // namespace twinsite::operations
