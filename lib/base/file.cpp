@@ -1,4 +1,5 @@
 #include <twinsite/base/file.hpp>
+#include <twinsite/base/input_text.hpp>
 
 #include <fcntl.h>
 #include <fmt/format.h>
@@ -244,9 +245,17 @@ Result<std::string> read_secret_file(const std::filesystem::path& path) {
     if (!content) {
         return content;
     }
+    const auto text = utf8_text(*content);
+    if (!text) {
+        return fail(text.error().in(path.string()));
+    }
+    content->erase(0, content->size() - text->size());
+    const bool has_text = content->find_first_not_of("\r\n") != std::string::npos;
     content->resize(std::min(content->find_first_of("\r\n"), content->size()));
     if (content->empty()) {
-        return fail(ErrorKind::invalid_config, fmt::format("{} is empty", path.string()));
+        return fail(
+            ErrorKind::invalid_config,
+            fmt::format("{}{} is empty", has_text ? "the first line of " : "", path.string()));
     }
     return content;
 }

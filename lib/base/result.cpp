@@ -32,7 +32,7 @@ std::string_view to_string(ErrorKind kind) {
 }
 
 Error Error::in(std::string_view context) const {
-    return {kind, fmt::format("{}: {}", context, message), error_number};
+    return {kind, fmt::format("{}: {}", context, message), error_number, source};
 }
 
 namespace {
