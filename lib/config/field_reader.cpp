@@ -11,6 +11,9 @@ void FieldReader::value(std::string_view key, std::string& text, const site::Fie
         text = object_.any(key) == nullptr
                    ? text
                    : object_.one_of(key, field.words, text.empty() ? field.words.front() : text);
+    } else if (field.form == site::Form::outlet) {
+        text = object_.string_or_number(key);
+        object_.need(key, text);
     } else if (field.required) {
         text = object_.required_string(key);
     } else {
@@ -75,8 +78,8 @@ void FieldReader::value(std::string_view key, site::Roles roles, const site::Fie
         }
     }
     if (!object_.has(key)) {
-        findings_.add("schema-invalid", object_.path(), "\"roles\" is missing",
-                      "Add \"roles\": [\"storage\", \"compute\"] or one of them.");
+        findings_.add_missing(object_.path(), key,
+                              "Add \"roles\": [\"storage\", \"compute\"] or one of them.");
     }
 }
 
@@ -133,6 +136,7 @@ void FieldReader::value(std::string_view key, site::Paths paths, const site::Fie
                       fmt::format("a mirror has {} to {} paths, not {}", field.low, field.high,
                                   list->items.size()),
                       "Specify one path per network, or omit \"paths\".");
+        return;
     }
     for (std::size_t i = 0; i < list->items.size(); ++i) {
         const Json& json = list->items[i];

@@ -58,6 +58,9 @@ public:
         }
         items.reserve(object->items.size());
         for (const Json& json : object->items) {
+            if (findings_.full()) {
+                return;
+            }
             const std::string path = below(object_.at(key), json.name);
             require(findings_, path, json.name.empty() ? "\"\"" : json.name, site::Form::name);
             Item& item = items.emplace_back();

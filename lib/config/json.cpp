@@ -1,5 +1,6 @@
 #include "lib/config/json.hpp"
 
+#include <twinsite/base/input_text.hpp>
 #include <twinsite/base/text.hpp>
 
 #include <fmt/format.h>
@@ -33,12 +34,38 @@ std::string_view describe(JsonKind kind) {
 
 namespace {
 
-constexpr std::size_t deepest = 32;
+constexpr std::size_t deepest = json_nesting_limit;
+constexpr std::size_t most_values = 1000000;
+constexpr std::size_t longest_key = 256;
+
+/// The likely cause of a syntax error at the byte AT of TEXT, or "".
+std::string_view syntax_advice(std::string_view text, std::size_t at) {
+    const std::string_view before = trim(text.substr(0, at));
+    const std::string_view rest = text.substr(std::min(at, text.size()));
+    if (rest.empty()) {
+        return before.empty() ? "the file is empty" : "the file ends too early";
+    }
+    if (before.ends_with(',') && (rest.front() == '}' || rest.front() == ']')) {
+        return "remove the comma after the last entry";
+    }
+    if (rest.front() == '\'' || rest.starts_with("\u201c") || rest.starts_with("\u201d") ||
+        rest.starts_with("\u201e")) {
+        return "use straight double quotes";
+    }
+    if (rest.starts_with("\u00a0")) {
+        return "replace the non-breaking space";
+    }
+    if (before.ends_with('\\')) {
+        return "write a backslash twice";
+    }
+    return rest.front() == '#' ? "begin a comment with //" : "";
+}
 
 /// Builds the tree from the parser's events.
 class Builder final : public nlohmann::json_sax<nlohmann::json> {
 public:
     std::string error;
+    std::size_t error_position = 0; ///< of a syntax error, counted from 1
     Json root;
 
     bool null() override { return put(Json{}); }
@@ -60,8 +87,9 @@ public:
         }
         return number_integer(static_cast<std::int64_t>(value));
     }
-    bool number_float(double /*value*/, const std::string& /*text*/) override {
+    bool number_float(double /*value*/, const std::string& text) override {
         Json json;
+        json.text = text;
         json.kind = JsonKind::real;
         return put(std::move(json));
     }
@@ -77,14 +105,19 @@ public:
     bool end_object() override { return close(); }
     bool end_array() override { return close(); }
     bool key(std::string& name) override {
+        if (name.size() > longest_key) {
+            return refuse(fmt::format("the key \"{}\" is longer than {} bytes", printable(name),
+                                      longest_key));
+        }
         if (!open_.back().names.insert(name).second) {
             return refuse(fmt::format("\"{}\" is given twice in one object", printable(name)));
         }
         open_.back().key = std::move(name);
         return true;
     }
-    bool parse_error(std::size_t /*position*/, const std::string& /*last_token*/,
+    bool parse_error(std::size_t position, const std::string& /*last_token*/,
                      const nlohmann::json::exception& problem) override {
+        error_position = position;
         const std::string_view text = problem.what();
         // "[json.exception.parse_error.101] parse error at line 3, column 5: ..." from "at line"
         // on.
@@ -100,12 +133,16 @@ private:
         std::unordered_set<std::string> names;
     };
     std::vector<Level> open_;
+    std::size_t values_ = 0;
 
     bool refuse(std::string why) {
         error = std::move(why);
         return false;
     }
     bool put(Json json) {
+        if (++values_ > most_values) {
+            return refuse(fmt::format("the file has more than {} values", most_values));
+        }
         if (open_.empty()) {
             root = std::move(json);
         } else if (Level& level = open_.back(); level.json.kind == JsonKind::array) {
@@ -133,13 +170,17 @@ private:
 } // namespace
 
 Result<Json> parse_json(std::string_view text) {
+    text = TRY(utf8_text(text));
     Builder builder;
     constexpr bool whole_text = true;
     constexpr bool allow_comments = true;
     if (!nlohmann::json::sax_parse(text.begin(), text.end(), &builder,
                                    nlohmann::json::input_format_t::json, whole_text,
                                    allow_comments)) {
-        return fail(ErrorKind::invalid_config, printable(builder.error, 300));
+        const std::string_view advice =
+            builder.error_position == 0 ? "" : syntax_advice(text, builder.error_position - 1);
+        return fail(ErrorKind::invalid_config, fmt::format("{}{}{}", printable(builder.error, 300),
+                                                           advice.empty() ? "" : "; ", advice));
     }
     return std::move(builder.root);
 }

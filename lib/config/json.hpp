@@ -20,13 +20,13 @@ struct Json {
     JsonKind kind = JsonKind::null;
     bool boolean = false;
     std::int64_t integer = 0;
-    std::string text;        ///< of a string
+    std::string text;        ///< of a string, or a fraction as it was written
     std::string name;        ///< of a member of an object
     std::vector<Json> items; ///< of an array, or the members of an object
 };
 
 /// Comments (// and /* */) are allowed. Errors: invalid_config for a syntax error, a member named
-/// twice, or nesting deeper than 32.
+/// twice, or an exceeded limit.
 Result<Json> parse_json(std::string_view text);
 
 } // namespace twinsite::config

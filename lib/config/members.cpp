@@ -1,6 +1,7 @@
 // What only DRBD 9 can do: a third copy, a tiebreaker, several paths.
 #include "lib/config/rules.hpp"
 
+#include <twinsite/base/canonical.hpp>
 #include <twinsite/base/text.hpp>
 
 #include <fmt/format.h>
@@ -70,7 +71,7 @@ std::string path_fault(const site::Lun& lun, const site::MirrorPath& path,
         if (!lun.has_member(node)) {
             return fmt::format("{} is not a node of this mirror", printable(node));
         }
-        if (!taken.insert(address).second) {
+        if (!taken.insert(canonical_address(address)).second) {
             return fmt::format("the address {} is used twice", printable(address));
         }
         families.insert(address.find(':') != std::string::npos);

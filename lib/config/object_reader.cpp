@@ -11,9 +11,25 @@ namespace twinsite::config {
 
 void Findings::add(std::string_view code, std::string_view path, std::string problem,
                    std::string remedy) {
+    if (all.size() == most) {
+        all.push_back({"schema-invalid", site::Severity::error, "/",
+                       fmt::format("only the first {} errors are reported", most),
+                       "Correct them, and check the file again."});
+    }
+    if (full()) {
+        return;
+    }
     all.push_back({std::string(code), site::Severity::error,
                    path.empty() ? std::string("/") : std::string(path), std::move(problem),
                    std::move(remedy)});
+}
+
+void Findings::add_missing(std::string_view path, std::string_view key, std::string remedy) {
+    if (all.size() < most) {
+        missing_keys.emplace(all.size(), below(path, key));
+    }
+    add("schema-invalid", path, fmt::format("\"{}\" is missing", key),
+        remedy.empty() ? fmt::format("Add \"{}\".", key) : std::move(remedy));
 }
 
 std::string below(std::string_view path, std::string_view key) {
@@ -44,6 +60,39 @@ bool has_control_characters(std::string_view text) {
 }
 
 constexpr std::size_t longest_text = 4096;
+
+/// What to write instead of the string TEXT, such as "64" or "32G"; "" if that is unclear.
+std::string number_remedy(std::string_view key, std::string_view text) {
+    const std::string_view digits = text.substr(0, text.find_first_not_of("-0123456789"));
+    const std::string_view unit = trim(text.substr(digits.size()));
+    if (const auto number = parse_integer(text, INT64_MIN, INT64_MAX)) {
+        return fmt::format("Write {} without quotes.", *number);
+    }
+    if (key.ends_with("_mib")) {
+        const auto bytes = parse_data_size(digits, unit);
+        return fmt::format("Specify the number of MiB, without quotes or a unit{}.",
+                           bytes ? fmt::format(": {} is {}", printable(text), *bytes >> 20U) : "");
+    }
+    if (key.ends_with("_ms") || key.ends_with("_timeout")) {
+        return fmt::format("Specify the number of {}seconds, without quotes or a unit.",
+                           key.ends_with("_ms") ? "milli" : "");
+    }
+    return {};
+}
+
+std::string kind_remedy(std::string_view key, std::string_view wanted, const Json& found) {
+    std::string remedy;
+    if (found.kind == JsonKind::string && wanted == describe(JsonKind::integer)) {
+        remedy = number_remedy(key, trim(found.text));
+    } else if (found.kind == JsonKind::string && wanted == describe(JsonKind::array)) {
+        remedy = "Write a list in square brackets, even for a single entry.";
+    } else if (found.kind == JsonKind::string && wanted == describe(JsonKind::boolean)) {
+        remedy = "Write true or false without quotes.";
+    } else if (found.kind == JsonKind::integer && wanted == describe(JsonKind::string)) {
+        remedy = fmt::format("Write \"{}\" in quotes.", found.integer);
+    }
+    return remedy.empty() ? fmt::format("Specify {} for \"{}\".", wanted, printable(key)) : remedy;
+}
 
 } // namespace
 
@@ -81,15 +130,14 @@ bool ObjectReader::has(std::string_view key, JsonKind kind) const {
 void ObjectReader::wrong_kind(std::string_view key, std::string_view wanted, const Json& found) {
     findings_.add("schema-invalid", at(key),
                   fmt::format("{} is needed here, not {}", wanted, describe(found.kind)),
-                  fmt::format("Specify {} for \"{}\".", wanted, printable(key)));
+                  kind_remedy(key, wanted, found));
 }
 
 void ObjectReader::need(std::string_view key, std::string_view text) {
     const Json* found = take(key);
     if (found == nullptr) {
         if (json_.kind == JsonKind::object) {
-            findings_.add("schema-invalid", path_, fmt::format("\"{}\" is missing", key),
-                          fmt::format("Add \"{}\".", key));
+            findings_.add_missing(path_, key);
         }
     } else if (text.empty() && found->kind == JsonKind::string) {
         findings_.add("schema-invalid", at(key), "it must not be empty",
@@ -122,11 +170,21 @@ std::string ObjectReader::string(std::string_view key, std::string_view fallback
     return found->text;
 }
 
+std::string ObjectReader::string_or_number(std::string_view key, std::string_view fallback) {
+    const Json* found = take(key);
+    if (found != nullptr && found->kind == JsonKind::integer) {
+        return std::to_string(found->integer);
+    }
+    return found != nullptr && found->kind == JsonKind::real ? found->text : string(key, fallback);
+}
+
 std::string ObjectReader::one_of(std::string_view key, const std::vector<std::string_view>& allowed,
                                  std::string_view fallback) {
-    std::string text = string(key, fallback);
-    if (std::find(allowed.begin(), allowed.end(), text) != allowed.end()) {
-        return text;
+    const std::string text = string_or_number(key, fallback);
+    for (const std::string_view word : allowed) {
+        if (to_lower(word) == to_lower(text)) {
+            return std::string(word);
+        }
     }
     std::vector<std::string> words(allowed.begin(), allowed.end());
     std::erase(words, "");
@@ -160,8 +218,7 @@ std::int64_t ObjectReader::integer(std::string_view key, std::int64_t low, std::
 std::int64_t ObjectReader::required_integer(std::string_view key, std::int64_t low,
                                             std::int64_t high) {
     if (take(key) == nullptr && json_.kind == JsonKind::object) {
-        findings_.add("schema-invalid", path_, fmt::format("\"{}\" is missing", key),
-                      fmt::format("Add \"{}\".", key));
+        findings_.add_missing(path_, key);
     }
     return integer(key, low, high, low);
 }
@@ -210,8 +267,7 @@ const Json* ObjectReader::value(std::string_view key, JsonKind kind, bool requir
     const Json* found = take(key);
     if (found == nullptr) {
         if (required && json_.kind == JsonKind::object) {
-            findings_.add("schema-invalid", path_, fmt::format("\"{}\" is missing", key),
-                          fmt::format("Add \"{}\".", key));
+            findings_.add_missing(path_, key);
         }
         return nullptr;
     }
@@ -229,7 +285,7 @@ const Json* ObjectReader::any(std::string_view key) {
 void ObjectReader::finish() {
     for (const Json& member : json_.items) {
         const std::string& key = member.name;
-        if (std::find(known_.begin(), known_.end(), key) != known_.end()) {
+        if (findings_.full() || std::find(known_.begin(), known_.end(), key) != known_.end()) {
             continue;
         }
         const std::string near = nearest(key, known_);

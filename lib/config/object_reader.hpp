@@ -5,6 +5,7 @@
 
 #include <twinsite/site/finding.hpp>
 
+#include <map>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -16,7 +17,13 @@ class Findings {
 public:
     void add(std::string_view code, std::string_view path, std::string problem,
              std::string remedy = {});
+    void add_missing(std::string_view path, std::string_view key, std::string remedy = {});
+    /// Further findings are dropped.
+    [[nodiscard]] bool full() const { return all.size() > most; }
+
+    static constexpr std::size_t most = 10000;
     std::vector<site::Finding> all;
+    std::map<std::size_t, std::string> missing_keys; ///< see Loaded
 };
 
 /// PATH with one more step, escaped as RFC 6901 wants it.
@@ -37,6 +44,9 @@ public:
     void need(std::string_view key, std::string_view text);
     std::string required_string(std::string_view key);
     std::string string(std::string_view key, std::string_view fallback = {});
+    /// Also accepts a number, as it was written.
+    std::string string_or_number(std::string_view key, std::string_view fallback = {});
+    /// Ignores case, and returns the spelling of ALLOWED.
     std::string one_of(std::string_view key, const std::vector<std::string_view>& allowed,
                        std::string_view fallback);
     std::int64_t integer(std::string_view key, std::int64_t low, std::int64_t high,

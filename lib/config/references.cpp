@@ -29,7 +29,10 @@ public:
         if (name.empty() || set_.contains(name)) {
             return;
         }
-        findings_.add("unknown-reference", where, no_such(what_, name, list_),
+        constexpr std::size_t most_suggestions = 20; // each one compares all names
+        const std::span known(list_.data(),
+                              findings_.all.size() < most_suggestions ? list_.size() : 0);
+        findings_.add("unknown-reference", where, no_such(what_, name, known),
                       fmt::format("Specify an existing {}, or add this one.", what_));
     }
 
@@ -123,6 +126,32 @@ void find_cycle(const site::Topology& topology, Findings& findings) {
                  "Remove one \"after\" entry to break the cycle.");
 }
 
+void check_grant_references(const site::Topology& topology, const Names& volumes,
+                            Findings& findings) {
+    std::unordered_set<std::string> grant_volumes;
+    for (const site::Lun& lun : topology.luns) {
+        const std::string path = below(below("/luns", lun.name), "target");
+        if (lun.has_grants()) {
+            const std::string name = lun.name + "/" + lun.target.grant_volume;
+            volumes.need(name, below(path, "grant_volume"));
+            grant_volumes.insert(name);
+        }
+        for (std::size_t i = 0; i < lun.target.external_volumes.size(); ++i) {
+            volumes.need(lun.name + "/" + lun.target.external_volumes[i],
+                         below(below(path, "external_volumes"), i));
+        }
+    }
+    for (const site::Vm& vm : topology.vms) {
+        for (const std::string& volume : vm.volumes) {
+            if (grant_volumes.contains(volume)) {
+                findings.add("schema-invalid", below(below("/vms", vm.name), "luns"),
+                             fmt::format("{} stores the grant record, so no VM can use it", volume),
+                             "Give the VM another volume, or change \"grant_volume\".");
+            }
+        }
+    }
+}
+
 } // namespace
 
 void check_references(const site::Topology& topology, Findings& findings) {
@@ -199,6 +228,10 @@ void check_references(const site::Topology& topology, Findings& findings) {
                          "Specify a compute node in the VM's home site, or omit \"host\".");
         }
     }
+    for (std::size_t i = 0; i < topology.backup.nodes.size(); ++i) {
+        nodes.need(topology.backup.nodes[i], below("/backup/nodes", i));
+    }
+    check_grant_references(topology, volumes, findings);
     find_cycle(topology, findings);
 }
 

@@ -2,11 +2,9 @@
 
 #include <twinsite/base/text.hpp>
 
-#include <arpa/inet.h>
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <array>
 #include <set>
 
 namespace twinsite::config {
@@ -65,6 +63,33 @@ void refuse_beside_volumes(const ObjectReader& object, std::string_view key, Fin
     }
 }
 
+void check_grant_keys(const ObjectReader& object, const site::Lun& lun, Findings& findings) {
+    const site::Target& target = lun.target;
+    const auto refuse = [&](const char* key, const char* problem, const char* remedy) {
+        findings.add("schema-invalid", object.at(key), problem, remedy);
+    };
+    if (!target.external_volumes.empty() && (!lun.has_grants() || target.initiators.empty())) {
+        refuse("external_volumes", "external volumes need \"grant_volume\" and \"initiators\"",
+               "Set both, or remove \"external_volumes\".");
+    }
+    if (!lun.has_grants()) {
+        return;
+    }
+    if (target.implementation == "tgt") {
+        refuse("grant_volume", "tgt cannot enforce grants",
+               "Use \"implementation\": \"lio\", or remove \"grant_volume\".");
+    }
+    if (std::ranges::count(target.external_volumes, target.grant_volume) > 0) {
+        refuse("external_volumes", "the grant volume cannot be external",
+               "Remove it from the list.");
+    }
+    const auto volume = std::ranges::find(lun.volumes, target.grant_volume, &site::Volume::name);
+    if (volume != lun.volumes.end() && (volume->size_mib == 1 || volume->size_mib > 256)) {
+        refuse("grant_volume", "the grant volume must have 2 to 256 MiB",
+               "Add a small volume for the grant record, and specify that one.");
+    }
+}
+
 } // namespace
 
 void check_rules(ObjectReader& object, const site::MirrorOf& mirror, Findings& findings) {
@@ -82,6 +107,7 @@ void check_rules(ObjectReader& object, const site::TargetOf& target, Findings& f
     if (lun.has_named_volumes()) {
         refuse_beside_volumes(object, "lun", findings);
     }
+    check_grant_keys(object, lun, findings);
     const bool zero = std::any_of(lun.volumes.begin(), lun.volumes.end(),
                                   [](const site::Volume& volume) { return volume.number == 0; });
     if (lun.target.implementation == "tgt" && zero) {
@@ -155,145 +181,24 @@ void check_rules(ObjectReader& object, const site::Policy& policy, Findings& fin
     }
 }
 
-namespace {
-
-bool is_alnum(char c) {
-    return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9');
+void check_rules(ObjectReader& object, const site::Witness& witness, Findings& findings) {
+    const site::Arbitration& etcd = witness.arbitration;
+    if (object.has("lease") && etcd.urls.empty() && etcd.host.empty()) {
+        findings.add("schema-invalid", object.at("lease"), "\"lease\" applies only to etcd",
+                     "Remove it, or set \"host\" or \"etcd\".");
+    }
+    for (std::size_t i = 0; !etcd.host.empty() && i < etcd.urls.size(); ++i) {
+        if (!etcd.urls[i].starts_with("https://")) {
+            findings.add("schema-invalid", below(object.at("etcd"), i),
+                         "an etcd that twinsite installs accepts only https",
+                         "Use an https URL, or omit \"etcd\".");
+        }
+    }
 }
 
-bool only(std::string_view text, std::string_view extra) {
-    return std::all_of(text.begin(), text.end(), [extra](char c) {
-        return is_alnum(c) || extra.find(c) != std::string_view::npos;
-    });
-}
-
-/// Site, node, LUN, VM, PDU names: they become ids, attributes, file names and command arguments.
-std::string wrong_name(std::string_view text) {
-    constexpr std::size_t longest = 63;
-    if (text.empty() || text.size() > longest || !is_alnum(text.front()) || !only(text, "-_.")) {
-        return fmt::format("\"{}\" is not a valid name: use up to {} letters, digits, '-', '_' and "
-                           "'.', beginning with a letter or digit",
-                           printable(text), longest);
-    }
-    return {};
-}
-
-std::string wrong_ip(std::string_view text) {
-    const std::string ip(text);
-    std::array<unsigned char, sizeof(in6_addr)> bytes{};
-    if (::inet_pton(AF_INET, ip.c_str(), bytes.data()) == 1 ||
-        ::inet_pton(AF_INET6, ip.c_str(), bytes.data()) == 1) {
-        return {};
-    }
-    return fmt::format("\"{}\" is not an IP address", printable(text));
-}
-
-std::string wrong_host(std::string_view text) {
-    if (wrong_ip(text).empty()) {
-        return {};
-    }
-    if (text.empty() || text.size() > 253 || !is_alnum(text.front()) || !only(text, "-.")) {
-        return fmt::format("\"{}\" is neither an IP address nor a host name", printable(text));
-    }
-    return {};
-}
-
-std::string wrong_absolute_path(std::string_view text) {
-    if (text.empty() || text.front() != '/' ||
-        text.find_first_of(" \t\"'\\;{}#") != std::string_view::npos) {
-        return fmt::format("\"{}\" is not an absolute path without spaces or quotes",
-                           printable(text));
-    }
-    return {};
-}
-
-std::string wrong_iscsi_name(std::string_view text) {
-    constexpr std::size_t longest = 223; // RFC 3720
-    const bool prefix =
-        text.starts_with("iqn.") || text.starts_with("eui.") || text.starts_with("naa.");
-    if (!prefix || text.size() > longest || text.size() < 5 || !only(text, "-.:_")) {
-        return fmt::format("\"{}\" is not an iSCSI name (iqn.YYYY-MM.reversed.domain:name)",
-                           printable(text));
-    }
-    return {};
-}
-
-std::string wrong_drbd_device(std::string_view text) {
-    constexpr std::string_view prefix = "/dev/drbd";
-    constexpr std::int64_t highest_minor = 1048575;
-    if (!text.starts_with(prefix) || !parse_integer(text.substr(prefix.size()), 0, highest_minor)) {
-        return fmt::format("\"{}\" is not a DRBD device of the form /dev/drbdN", printable(text));
-    }
-    return {};
-}
-
-std::string wrong_word(std::string_view text) {
-    if (text.empty() || text.find_first_of(" \t\"'\\;{}#<>&$`|") != std::string_view::npos) {
-        return fmt::format("\"{}\" must be one word without quotes or special characters",
-                           printable(text));
-    }
-    return {};
-}
-
-/// As vgcreate(8) takes names.
-std::string wrong_pool(std::string_view text) {
-    const auto parts = split(text, "/");
-    const bool named = std::all_of(parts.begin(), parts.end(), [](const std::string& part) {
-        return is_alnum(part.front()) && only(part, "-_.+");
-    });
-    if (parts.empty() || parts.size() > 2 || !named || join(parts, "/") != text) {
-        return fmt::format("\"{}\" is neither a volume group nor VG/POOL", printable(text));
-    }
-    return {};
-}
-
-std::string wrong_window(std::string_view text) {
-    const auto minute = [](std::string_view clock) {
-        return clock.size() == 5 && clock[2] == ':' && parse_integer(clock.substr(0, 2), 0, 23) &&
-               parse_integer(clock.substr(3), 0, 59);
-    };
-    if (text.size() != 11 || text[5] != '-' || !minute(text.substr(0, 5)) ||
-        !minute(text.substr(6)) || text.substr(0, 5) == text.substr(6)) {
-        return fmt::format("\"{}\" is not a time window of the form 22:00-05:00", printable(text));
-    }
-    return {};
-}
-
-} // namespace
-
-std::string wrong_value(site::Form form, std::string_view text) {
-    switch (form) {
-    case site::Form::text:
-    case site::Form::reference: // references.cpp looks for what it names
-        return {};
-    case site::Form::name:
-        return wrong_name(text);
-    case site::Form::ip:
-        return wrong_ip(text);
-    case site::Form::host:
-        return wrong_host(text);
-    case site::Form::path:
-        return wrong_absolute_path(text);
-    case site::Form::pool:
-        return wrong_pool(text);
-    case site::Form::iscsi_name:
-        return wrong_iscsi_name(text);
-    case site::Form::drbd_device:
-        return wrong_drbd_device(text);
-    case site::Form::window:
-        return wrong_window(text);
-    case site::Form::word:
-        return wrong_word(text);
-    }
-    return {};
-}
-
-void require(Findings& findings, const std::string& where, std::string_view text, site::Form form) {
-    if (text.empty()) {
-        return; // that it is missing was reported where it is required
-    }
-    if (std::string why = wrong_value(form, text); !why.empty()) {
-        findings.add("schema-invalid", where, std::move(why), "Correct the value.");
+void check_rules(ObjectReader& object, const site::BackupSchedule& backup, Findings& /*findings*/) {
+    if (object.has("at")) {
+        object.need("at", backup.at);
     }
 }
 

@@ -20,6 +20,8 @@ void check_rules(ObjectReader& object, const site::TargetOf& target, Findings& f
 void check_rules(ObjectReader& object, const site::Lun& lun, Findings& findings);
 void check_rules(ObjectReader& object, const site::Vm& vm, Findings& findings);
 void check_rules(ObjectReader& object, const site::Policy& policy, Findings& findings);
+void check_rules(ObjectReader& object, const site::Witness& witness, Findings& findings);
+void check_rules(ObjectReader& object, const site::BackupSchedule& backup, Findings& findings);
 template <typename Other>
 void check_rules(ObjectReader& /*object*/, const Other& /*free*/, Findings& /*findings*/) {}
 

@@ -10,7 +10,7 @@ namespace {
 
 using Document = nlohmann::ordered_json;
 
-/// What value_checks.cpp asks for, as far as one expression can say it.
+/// What forms.cpp asks for, as far as one expression can say it.
 const Document& definitions() {
     static const Document all{
         {"name", {{"type", "string"}, {"pattern", "^[A-Za-z0-9][A-Za-z0-9._-]{0,62}$"}}},
@@ -46,6 +46,14 @@ Document string_of(site::Form form) {
         return defined("drbd_device");
     case site::Form::window:
         return defined("window");
+    case site::Form::initiator_name:
+        return {{"type", "string"}, {"pattern", R"(^(iqn|eui|naa)\.[^ /,]+$)"}, {"maxLength", 223}};
+    case site::Form::time_of_day:
+        return {{"type", "string"}, {"pattern", "^[0-2][0-9]:[0-5][0-9]$"}};
+    case site::Form::outlet:
+        return {{"type", Document::array({"string", "number"})}};
+    case site::Form::argument:
+    case site::Form::destination:
     case site::Form::text:
     case site::Form::pool:
     case site::Form::ip:
@@ -54,6 +62,17 @@ Document string_of(site::Form form) {
         break;
     }
     return {{"type", "string"}};
+}
+
+/// A numeric word may be written without quotes.
+Document choice_of(const std::vector<std::string_view>& words) {
+    Document choices = words;
+    for (const std::string_view word : words) {
+        if (!word.empty() && word.find_first_not_of("0123456789.") == std::string_view::npos) {
+            choices.push_back(Document::parse(word));
+        }
+    }
+    return {{"enum", std::move(choices)}};
 }
 
 /// An object whose keys are names, each for a RULE.
@@ -77,8 +96,7 @@ public:
     }
 
     void value(const char* key, const std::string& text, const site::Field& field) {
-        Document rule =
-            field.words.empty() ? string_of(field.form) : Document{{"enum", field.words}};
+        Document rule = field.words.empty() ? string_of(field.form) : choice_of(field.words);
         if (!text.empty()) {
             rule["default"] = text;
         }

@@ -1,7 +1,9 @@
 #include "lib/config/field_reader.hpp"
 
+#include <twinsite/base/canonical.hpp>
 #include <twinsite/base/file.hpp>
 #include <twinsite/base/format_version.hpp>
+#include <twinsite/base/text.hpp>
 #include <twinsite/config/topology_file.hpp>
 
 #include <fmt/format.h>
@@ -54,6 +56,60 @@ void choose_drbd_versions(site::Topology& topology) {
     }
 }
 
+/// An etcd that deploy installs has a default URL and default certificate files.
+void complete_witness(site::Topology& topology, Findings& findings) {
+    site::Arbitration& etcd = topology.arbitration;
+    if (etcd.host.empty()) {
+        return;
+    }
+    if (etcd.urls.empty()) {
+        const bool ipv6 = etcd.host.find(':') != std::string::npos;
+        etcd.urls = {fmt::format("https://{}:2379", ipv6 ? "[" + etcd.host + "]" : etcd.host)};
+    }
+    const auto default_to = [](std::string& file, const char* name) {
+        file = file.empty() ? fmt::format("/etc/twinsite/witness/{}", name) : file;
+    };
+    default_to(etcd.ca_file, "ca.pem");
+    default_to(etcd.certificate_file, "client.pem");
+    default_to(etcd.key_file, "client.key");
+    for (const site::Node& node : topology.nodes) {
+        auto names = node.addresses();
+        names.push_back(node.name);
+        if (std::ranges::count(names, canonical_address(etcd.host), canonical_address) > 0) {
+            findings.add("schema-invalid", "/witness/host",
+                         fmt::format("the witness cannot run on the cluster node {}", node.name),
+                         "Specify a host at a third site.");
+        }
+    }
+}
+
+/// Each entry becomes a constraint, whose ID must be unique.
+void drop_repeated_predecessors(site::Topology& topology) {
+    for (site::Vm& vm : topology.vms) {
+        std::unordered_set<std::string> seen;
+        std::erase_if(vm.after, [&](const std::string& name) { return !seen.insert(name).second; });
+    }
+}
+
+/// Bounds the work of the rules that compare entries with each other.
+Status check_entry_counts(const Json& json, int depth) {
+    const bool top = depth == 1;
+    const bool many = (top && json.name == "luns") || json.name == "volumes" ||
+                      json.name == "after" || json.name == "external_volumes";
+    const std::size_t most = top && json.name == "vms" ? 100000 : many ? 16384 : 1024;
+    if (json.items.size() > most) {
+        return fail(ErrorKind::invalid_config,
+                    fmt::format("{} has {} entries; the limit is {}",
+                                json.name.empty() ? std::string(describe(json.kind))
+                                                  : "\"" + printable(json.name) + "\"",
+                                json.items.size(), most));
+    }
+    for (const Json& item : json.items) {
+        TRY(check_entry_counts(item, depth + 1));
+    }
+    return {};
+}
+
 void check_links(const site::Topology& topology, Findings& findings) {
     constexpr std::size_t most_links = 8; // knet
     const auto first = std::ranges::find(topology.nodes, false, &site::Node::remote);
@@ -94,7 +150,9 @@ void check_remote_node(const site::Topology& topology, const site::Node& node, F
         refuse("remote", "its name becomes the id of a resource, which cannot begin with a digit",
                "Rename the host, or make it a member.");
     }
-    if (std::ranges::count(topology.members(), node.site, &site::Node::site) == 0) {
+    if (std::ranges::none_of(topology.nodes, [&](const site::Node& each) {
+            return !each.remote && each.site == node.site;
+        })) {
         refuse("remote", "no member of its site could manage it during a network partition",
                "Make one node of each site a member.");
     }
@@ -122,6 +180,7 @@ Status check_topology_version(const Json& json) {
 Result<Loaded> parse_topology(std::string_view text) {
     auto json = TRY(parse_json(text));
     TRY(check_topology_version(json));
+    TRY(check_entry_counts(json, 0));
     Findings findings;
     site::Topology topology;
     FieldReader file(json, "", findings);
@@ -139,12 +198,15 @@ Result<Loaded> parse_topology(std::string_view text) {
     }
     check_references(topology, findings);
     check_members(topology, findings);
+    complete_witness(topology, findings);
+    drop_repeated_predecessors(topology);
 
     Loaded loaded;
     if (findings.all.empty()) {
         loaded.topology = std::move(topology);
     }
     loaded.findings = std::move(findings.all);
+    loaded.missing_keys = std::move(findings.missing_keys);
     return loaded;
 }
 

@@ -23,6 +23,11 @@ enum class Form {
     window, ///< 22:00-05:00
     pool,   ///< vg0 or vg0/thin
     word,
+    initiator_name,
+    argument,    ///< a word that may contain backslashes
+    outlet,      ///< a name or a number
+    time_of_day, ///< 02:00
+    destination, ///< a directory, or ssh://HOST/DIRECTORY
 };
 
 /// What the file may say about one key. The default is what the member is initialised with.

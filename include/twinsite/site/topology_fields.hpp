@@ -87,9 +87,11 @@ void describe(auto& file, Outlet& outlet) {
                {.required = true,
                 .form = Form::reference,
                 .help = "Name of the PDU that the outlet belongs to"});
-    file.value(
-        "outlet", outlet.outlet,
-        {.required = true, .cib = "plug", .help = "Number or name of the outlet on the PDU"});
+    file.value("outlet", outlet.outlet,
+               {.required = true,
+                .form = Form::outlet,
+                .cib = "plug",
+                .help = "Number or name of the outlet on the PDU"});
 }
 
 void describe(auto& file, Node& node) {
@@ -107,13 +109,12 @@ void describe(auto& file, Node& node) {
                 .help = "A compute node that runs Pacemaker Remote instead of Corosync. It has no "
                         "vote, and is reached at the first of its cluster addresses"});
     std::int64_t id = node.id;
-    file.value(
-        "id", id,
-        {.low = 1,
-         .high = 0x7fffffff,
-         .option = "nodeid",
-         .help =
-             "Corosync's nodeid. Default: the position in this file, so add new nodes at the end"});
+    file.value("id", id,
+               {.low = 1,
+                .high = 0x7fffffff,
+                .option = "nodeid",
+                .help = "Corosync's nodeid, at most 65535. Default: the position in this file, so "
+                        "add new nodes at the end"});
     node.id = static_cast<std::uint32_t>(id);
     file.value(
         "memory_mib", node.memory_mib,
@@ -308,7 +309,7 @@ void describe(auto& file, TargetOf of) {
                 .cib = "implementation",
                 .help = "Target implementation: lio (kernel) or tgt (user space)"});
     file.value("initiators", target.initiators,
-               {.form = Form::iscsi_name,
+               {.form = Form::initiator_name,
                 .cib = "allowed_initiators",
                 .help = "Initiator names that may log in. Default: any initiator"});
     file.value("chap_user", target.chap_user,
@@ -319,6 +320,21 @@ void describe(auto& file, TargetOf of) {
                {.form = Form::path,
                 .cib = "incoming_password_file",
                 .help = "File whose first line is the CHAP password. Default: no authentication"});
+    file.value("grant_volume", target.grant_volume,
+               {.form = Form::reference,
+                .cib = "grant_lun grant_targets",
+                .help = "Volume that stores the grant record. With it, the target admits only the "
+                        "newest instance of each VM"});
+    file.value("grant_enforce", target.grant_enforce,
+               {.default_value = true,
+                .cib = "grant_enforce",
+                .help = "If false, grants are recorded but not enforced. Use it to enable grants "
+                        "while VMs are running"});
+    file.value("external_volumes", target.external_volumes,
+               {.form = Form::reference,
+                .cib = "external_luns",
+                .help = "With \"grant_volume\": the volumes that the listed initiators may use "
+                        "without a grant"});
 }
 
 void describe(auto& file, Address& address) {
@@ -423,11 +439,12 @@ void describe(auto& file, Vm& vm) {
                 .cib = "monitor_scripts",
                 .help = "Programs on the host that check the guest's application during each "
                         "monitor operation"});
-    file.value("guest_check", vm.guest_check,
-               {.form = Form::word,
-                .cib = "guest_check OCF_CHECK_LEVEL",
-                .help = "Command and arguments that the guest agent runs every minute. If it "
-                        "fails, the VM is restarted"});
+    file.value(
+        "guest_check", vm.guest_check,
+        {.form = Form::argument,
+         .cib = "guest_check OCF_CHECK_LEVEL",
+         .help = "Absolute path (Unix or Windows) and arguments, each without spaces, of a command "
+                 "that the guest agent runs every minute. If it fails, the VM is restarted"});
     file.value(
         "after", vm.after,
         {.form = Form::reference, .help = "VMs that start before this one, when both start"});
@@ -437,6 +454,8 @@ void describe(auto& file, Vm& vm) {
         "host", vm.host,
         {.form = Form::reference,
          .help = "Preferred host in the home site. By default, VMs are spread across the hosts"});
+    file.value("backup", vm.backup,
+               {.default_value = true, .help = "Include this VM in scheduled backups"});
 }
 
 // ---- for the whole cluster
@@ -447,6 +466,11 @@ void describe(auto& file, Witness witness) {
                 .option = "host",
                 .help = "Host of a corosync-qnetd; the isolation policy \"majority\" needs it"});
     Arbitration& etcd = witness.arbitration;
+    file.value("host", etcd.host,
+               {.form = Form::host,
+                .help = "Debian host at a third site on which \"deploy\" installs etcd, over SSH "
+                        "as root. It provides defaults for \"etcd\" and the three files. Omit it "
+                        "for an etcd that you manage"});
     file.value("etcd", etcd.urls,
                {.form = Form::word,
                 .high = 5,
@@ -459,6 +483,39 @@ void describe(auto& file, Witness witness) {
                {.form = Form::path, .help = "Client certificate for etcd, in PEM format"});
     file.value("key_file", etcd.key_file,
                {.form = Form::path, .help = "Key of that certificate, readable by root only"});
+    file.value("lease", etcd.lease_s,
+               {.low = 8,
+                .high = 300,
+                .default_value = Arbitration{}.lease_s,
+                .help = "Seconds for which a node keeps its vote without reaching etcd. A longer "
+                        "lease tolerates a longer witness outage while the other site is down, and "
+                        "delays site failover by the same amount"});
+}
+
+void describe(auto& file, BackupSchedule& backup) {
+    file.value("to", backup.to,
+               {.required = true,
+                .form = Form::destination,
+                .help = "Destination: a directory that is shared between the nodes, or "
+                        "ssh://[USER@]HOST[:PORT]/DIRECTORY"});
+    file.value("at", backup.at,
+               {.form = Form::time_of_day, .help = "Local time at which backups become due"});
+    file.value("every_hours", backup.every_hours,
+               {.low = 1,
+                .high = 744,
+                .default_value = BackupSchedule{}.every_hours,
+                .help = "Hours between backups, counted from \"at\""});
+    file.value("keep", backup.keep,
+               {.low = 1,
+                .high = 1048576,
+                .default_value = BackupSchedule{}.keep,
+                .help = "Number of backups to keep for each VM"});
+    file.value("bandwidth_mib", backup.bandwidth_mib,
+               {.high = 1048576, .help = "Read rate limit, in MiB per second; 0: no limit"});
+    file.value("nodes", backup.nodes,
+               {.form = Form::reference,
+                .help = "Nodes that may run the schedule; the first one that is online does. "
+                        "Default: all compute nodes"});
 }
 
 void describe(auto& file, Policy& policy) {
@@ -578,6 +635,7 @@ void describe(auto& file, Topology& topology) {
     file.object("migration", topology.migration,
                 {.help = "How VMs migrate, as parameters of ocf_twinsite_vm(7)"});
     file.object("corosync", topology.wire, {.help = "Corosync settings"});
+    file.object("backup", topology.backup, {.help = "Scheduled backups"});
 }
 
 } // namespace twinsite::site

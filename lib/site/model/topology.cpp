@@ -86,9 +86,10 @@ std::string Lun::place_of(const Volume& volume) const {
 
 bool Vm::uses(const Lun& lun, const Volume& volume) const {
     const auto all = disks();
-    return std::any_of(all.begin(), all.end(), [&](const std::string& disk) {
-        return disk == lun.name || disk == lun.name + "/" + volume.name;
-    });
+    return !lun.is_grant_volume(volume) &&
+           std::any_of(all.begin(), all.end(), [&](const std::string& disk) {
+               return disk == lun.name || disk == lun.name + "/" + volume.name;
+           });
 }
 
 std::vector<std::string> Vm::disks() const {

@@ -40,15 +40,28 @@ std::string in_words(const Json& value) {
     return value.is_string() ? value.get<std::string>() : value.dump();
 }
 
+std::string type_of(const Json& rule) {
+    const Json type = rule.value("type", Json(rule.contains("$ref") ? "string" : ""));
+    if (type == "array") {
+        return rule["items"].contains("oneOf") || type_of(rule["items"]) == "object"
+                   ? "list of objects"
+                   : "list of strings";
+    }
+    return type.is_array() ? join(type.get<std::vector<std::string>>(), " or ") : in_words(type);
+}
+
 std::string notes_of(const Json& rule, bool required) {
     std::vector<std::string> notes;
     if (required) {
         notes.emplace_back("required");
     }
+    if (const std::string type = type_of(rule); !type.empty()) {
+        notes.push_back(type);
+    }
     std::vector<std::string> words;
     for (const Json& word : rule.value("enum", Json::array())) {
-        if (word != Json("")) {
-            words.push_back(in_words(word));
+        if (word.is_string() && word != Json("")) {
+            words.push_back(word.dump());
         }
     }
     if (words.size() > 1) {
@@ -56,12 +69,13 @@ std::string notes_of(const Json& rule, bool required) {
         words.pop_back();
         notes.push_back(join(words, ", ") + " or " + last);
     }
-    if (rule.contains("maximum") && rule["minimum"] != 0 && rule["maximum"] < 1'000'000) {
+    if (rule.contains("maximum") && rule["minimum"] != 0 && rule["minimum"] != rule["maximum"] &&
+        rule["maximum"] < 1'000'000) {
         notes.push_back(
             fmt::format("{} to {}", in_words(rule["minimum"]), in_words(rule["maximum"])));
     }
     if (rule.contains("default")) {
-        notes.push_back("default: " + in_words(rule["default"]));
+        notes.push_back("default: " + rule["default"].dump());
     }
     return join(notes, "; ");
 }
