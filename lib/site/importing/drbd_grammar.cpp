@@ -14,6 +14,7 @@ namespace importing {
 namespace {
 
 constexpr std::size_t deepest = 16;
+constexpr std::size_t most_statements = 4096;
 
 struct Token {
     std::string text;
@@ -127,6 +128,10 @@ private:
             }
             if (!statement.words.empty() || statement.is_section) {
                 statements.push_back(std::move(statement));
+            }
+            if (depth > 0 && statements.size() > most_statements) {
+                return wrong(opened, fmt::format("the section has more than {} statements",
+                                                 most_statements));
             }
             statement = {};
         }

@@ -22,8 +22,11 @@ bool is_unit_number(std::string_view text);
 /// Of a target of twinsite's, or of one logical unit. One without a readable number has 0.
 std::vector<ExportedUnit> exported(const Item& item);
 
+/// In canonical form, without a prefix length.
+std::string address_of(const Item& address);
+
 struct Portal {
-    std::string address;
+    std::string address; ///< in canonical form
     std::int64_t port = 3260;
 };
 /// All that a target listens on.
@@ -52,6 +55,8 @@ struct Families {
     std::vector<std::pair<std::size_t, std::vector<std::size_t>>> contested;
     /// Addresses through which several targets are reached.
     std::vector<std::size_t> shared_addresses;
+    /// Targets that export a device, or that a logical unit names.
+    std::set<std::size_t> serving;
 };
 
 /// What a device path, a group, a colocation or an order binds to a mirror, the nearest first.

@@ -1,6 +1,7 @@
 // The target and the address of a LUN.
 #include "lib/site/importing/lun_parts.hpp"
 
+#include <twinsite/base/canonical.hpp>
 #include <twinsite/base/text.hpp>
 
 #include <fmt/format.h>
@@ -30,6 +31,7 @@ public:
         initiators();
         credentials();
         unit();
+        grants();
         ports();
     }
 
@@ -178,6 +180,32 @@ private:
         }
     }
 
+    /// An unknown volume keeps its number, so that the topology is refused until it is corrected.
+    std::string volume_numbered(const std::string& number, std::string_view key) {
+        const auto volume = std::ranges::find(
+            lun_.volumes, parse_integer(number, 0, 16383).value_or(-1), &Volume::number);
+        if (volume != lun_.volumes.end() && !volume->name.empty()) {
+            return volume->name;
+        }
+        work_.not_known(
+            fmt::format("/luns/{}/target/{}", lun_.name, key),
+            fmt::format("no DRBD configuration file shows a volume {}", printable(number)),
+            "Pass the resource file with --drbd and import again.");
+        return number;
+    }
+
+    void grants() {
+        const std::string record = item_.take("grant_lun");
+        if (record.empty()) {
+            return;
+        }
+        lun_.target.grant_volume = volume_numbered(record, "grant_volume");
+        lun_.target.grant_enforce = parse_boolean(item_.take("grant_enforce")).value_or(true);
+        for (const std::string& number : split(item_.take("external_luns"))) {
+            lun_.target.external_volumes.push_back(volume_numbered(number, "external_volumes"));
+        }
+    }
+
     void ports() {
         const auto all = all_portals(item_);
         static_cast<void>(item_.take("portals"));
@@ -260,18 +288,20 @@ void read_target(Working& work, Item& target, const std::vector<Item*>& units, L
 void read_address(Working& work, const std::vector<Item*>& addresses, const Item* target,
                   Lun& lun) {
     const auto named = target == nullptr ? std::vector<Portal>{} : portals(*target);
-    const auto is_served = [&](const Item* item) {
-        return std::any_of(named.begin(), named.end(),
-                           [&](const Portal& each) { return each.address == address_in(*item); });
+    const auto portal_of = [&](const Item* item) {
+        return std::ranges::find(named, address_of(*item), &Portal::address);
     };
-    const auto served = std::find_if(addresses.begin(), addresses.end(), is_served);
-    Item& first = served == addresses.end() ? *addresses.front() : **served;
+    std::vector<Item*> ordered = addresses;
+    std::stable_sort(ordered.begin(), ordered.end(), [&](const Item* one, const Item* other) {
+        return portal_of(one) < portal_of(other);
+    });
+    Item& first = *ordered.front();
     read_one(work, first, fmt::format("/luns/{}/address", lun.name), lun.address);
-    for (Item* other : addresses) {
+    for (Item* other : ordered) {
         if (other == &first) {
             continue;
         }
-        if (lun.second_address.ip.empty() && is_served(other)) {
+        if (lun.second_address.ip.empty() && portal_of(other) != named.end()) {
             read_one(work, *other, fmt::format("/luns/{}/second_address", lun.name),
                      lun.second_address);
             static_cast<void>(other->take("check_link_status")); // it never moves the LUN
@@ -284,6 +314,11 @@ void read_address(Working& work, const std::vector<Item*>& addresses, const Item
                         "A LUN has one address, or two if its target listens on both; manage this "
                         "one outside twinsite.");
     }
+}
+
+std::string address_of(const Item& address) {
+    const std::string text = address_in(address);
+    return canonical_address(text.substr(0, text.find('/')));
 }
 
 bool is_unit_number(std::string_view text) {
@@ -321,6 +356,7 @@ std::vector<Portal> all_portals(const Item& target) {
                 portal.port = parse_integer(word.substr(colon + 1), 1, 65535).value_or(3260);
             }
         }
+        portal.address = canonical_address(portal.address);
         portals.push_back(std::move(portal));
     }
     return portals;

@@ -123,6 +123,36 @@ private:
         std::string what_to_do;
     };
 
+    /// A LUN has one target. Joining several would change the names by which initiators log in.
+    [[nodiscard]] Refusal target_conflict(const Family& family) const {
+        const auto& targets = family.targets;
+        const auto serves = [&](std::size_t target) { return families_.serving.contains(target); };
+        for (const auto& [target, mirrors] : families_.contested) {
+            if (std::ranges::count(mirrors, family.mirror) > 0 &&
+                (serves(target) || targets.empty())) {
+                return {several(target, mirrors), std::string(one_each)};
+            }
+        }
+        if (targets.size() > 1 && serves(targets[1])) {
+            return {
+                fmt::format("both {} and {} export logical units of {}, but a LUN has one target",
+                            item(targets[0]).id, item(targets[1]).id, item(family.mirror).id),
+                "Keep it outside the topology, or move all units and their initiators to one "
+                "target and import again."};
+        }
+        for (const std::size_t unit : family.units) {
+            const std::string iqn = item(unit).parameter("target_iqn");
+            if (!targets.empty() && !iqn.empty() &&
+                to_lower(iqn) != to_lower(item(targets[0]).parameter("iqn"))) {
+                return {
+                    fmt::format("{} belongs to the target {}, which is not associated with {}",
+                                item(unit).id, printable(iqn), item(family.mirror).id),
+                    "Correct its target_iqn or the constraints of that target, and import again."};
+            }
+        }
+        return {};
+    }
+
     /// What a LUN of a topology would make of other data than the cluster does.
     [[nodiscard]] Refusal refusal(const Family& family, const std::string& name,
                                   const DrbdResource* drbd) const {
@@ -130,10 +160,8 @@ private:
             return {fmt::format("DRBD resource {}: {}", printable(name), drbd->fault),
                     "Keep it outside the topology, or move its data to a twinsite LUN."};
         }
-        for (const auto& [target, mirrors] : families_.contested) {
-            if (std::find(mirrors.begin(), mirrors.end(), family.mirror) != mirrors.end()) {
-                return {several(target, mirrors), std::string(one_each)};
-            }
+        if (Refusal conflict = target_conflict(family); !conflict.why.empty()) {
+            return conflict;
         }
         bool exports_itself = false;
         for (const auto* part : {&family.targets, &family.units}) {
@@ -229,10 +257,12 @@ private:
                 units.push_back(&item(index));
             }
             for (std::size_t i = 1; i < family.targets.size(); ++i) {
-                work_.not_placed(item(family.targets[i]).id,
-                                 fmt::format("the LUN {} already has the target {}", lun.name,
-                                             item(family.targets[0]).id),
-                                 "A LUN can have only one target; remove the other.");
+                work_.not_placed(
+                    item(family.targets[i]).id,
+                    fmt::format(
+                        "it exports no logical unit, and the LUN {} already has the target {}",
+                        lun.name, item(family.targets[0]).id),
+                    "A LUN can have only one target; remove this unused one.");
             }
             read_target(work_, item(family.targets[0]), units, lun);
         }
@@ -264,7 +294,7 @@ private:
         const auto named = portals(target);
         return std::any_of(families_.shared_addresses.begin(), families_.shared_addresses.end(),
                            [&](std::size_t index) {
-                               const std::string ip = item(index).parameter("ip");
+                               const std::string ip = address_of(item(index));
                                return named.empty() || std::any_of(named.begin(), named.end(),
                                                                    [&](const Portal& each) {
                                                                        return each.address == ip;

@@ -36,12 +36,14 @@ public:
         // What parameters say binds before a colocation does, and an order alone binds only what
         // nothing else has bound.
         bind_by_content();
+        bind_by_portals();
         spread();
         for (const bool orders : {false, true}) {
             bind(orders);
             begin_again();
             spread();
         }
+        keep_addresses_of_one_mirror();
         return collect();
     }
 
@@ -56,6 +58,8 @@ private:
     std::vector<std::size_t> steps_;               ///< from the mirror
     std::vector<std::size_t> front_;               ///< points reached in the last step
     std::vector<bool> shared_;                     ///< addresses of several targets
+    std::set<std::size_t> serving_;
+    std::map<std::size_t, std::vector<std::size_t>> listeners_; ///< by shared address
 
     void name_points() {
         for (std::size_t i = 0; i < items_.size(); ++i) {
@@ -146,19 +150,19 @@ private:
     /// What their parameters say: unit to mirror by its path, unit to target by the IQN.
     void bind_by_content() {
         std::map<std::string, std::size_t> targets;
-        std::map<std::string, std::vector<std::size_t>> targets_at;
         for (std::size_t i = 0; i < items_.size(); ++i) {
             if (items_[i].is_target()) {
-                targets.emplace(items_[i].parameter("iqn"), i);
-                for (const Portal& portal : portals(items_[i])) {
-                    targets_at[portal.address].push_back(i);
+                targets.emplace(to_lower(items_[i].parameter("iqn")), i);
+                if (!exported(items_[i]).empty()) {
+                    serving_.insert(i);
                 }
             }
         }
         for (std::size_t i = 0; i < items_.size(); ++i) {
-            const auto target = targets.find(items_[i].parameter("target_iqn"));
+            const auto target = targets.find(to_lower(items_[i].parameter("target_iqn")));
             if (items_[i].is_logical_unit() && target != targets.end()) {
                 join(i, target->second);
+                serving_.insert(target->second);
             }
             if (items_[i].is_logical_unit() || items_[i].is_target()) {
                 for (const ExportedUnit& unit : exported(items_[i])) {
@@ -173,13 +177,48 @@ private:
                     reach(i, mirror);
                 }
             }
-            const auto served = targets_at.find(items_[i].parameter("ip"));
-            if (items_[i].is_address() && served != targets_at.end()) {
-                if (served->second.size() > 1) {
-                    shared_[i] = true;
-                } else {
-                    join(i, served->second.front());
+        }
+    }
+
+    /// A target that exports nothing does not compete for an address.
+    void bind_by_portals() {
+        std::map<std::string, std::set<std::size_t>> targets_at;
+        for (std::size_t i = 0; i < items_.size(); ++i) {
+            if (items_[i].is_target()) {
+                for (const Portal& portal : portals(items_[i])) {
+                    targets_at[portal.address].insert(i);
                 }
+            }
+        }
+        const auto is_idle = [&](std::size_t target) { return !serving_.contains(target); };
+        for (std::size_t i = 0; i < items_.size(); ++i) {
+            const auto served =
+                items_[i].is_address() ? targets_at.find(address_of(items_[i])) : targets_at.end();
+            if (served == targets_at.end()) {
+                continue;
+            }
+            std::vector<std::size_t> targets(served->second.begin(), served->second.end());
+            if (!std::ranges::all_of(targets, is_idle)) {
+                std::erase_if(targets, is_idle);
+            }
+            if (targets.size() > 1) {
+                shared_[i] = true;
+                listeners_[i] = std::move(targets);
+            } else {
+                join(i, targets.front());
+            }
+        }
+    }
+
+    void keep_addresses_of_one_mirror() {
+        for (const auto& [address, targets] : listeners_) {
+            const std::size_t mirror = owner_[targets.front()];
+            if (mirror != nobody && std::ranges::all_of(targets, [&](std::size_t target) {
+                    return owner_[target] == mirror && claims_[target].empty();
+                })) {
+                shared_[address] = false;
+                owner_[address] = mirror;
+                claims_[address].clear();
             }
         }
     }
@@ -235,8 +274,25 @@ private:
         return mirrors;
     }
 
+    /// The target that serves comes first, and the addresses of the other targets come last.
+    void put_serving_first(Family& family) const {
+        std::ranges::sort(family.targets, {}, [&](std::size_t target) {
+            return std::pair(!serving_.contains(target), std::string_view(items_[target].id));
+        });
+        std::set<std::string> of_others;
+        for (std::size_t i = 1; i < family.targets.size(); ++i) {
+            for (const Portal& portal : portals(items_[family.targets[i]])) {
+                of_others.insert(portal.address);
+            }
+        }
+        std::stable_partition(
+            family.addresses.begin(), family.addresses.end(),
+            [&](std::size_t address) { return !of_others.contains(address_of(items_[address])); });
+    }
+
     Families collect() {
         Families families;
+        families.serving = serving_;
         std::map<std::size_t, Family> by_mirror;
         for (std::size_t i = 0; i < items_.size(); ++i) {
             const Item& item = items_[i];
@@ -272,6 +328,7 @@ private:
             }
         }
         for (auto& [mirror, family] : by_mirror) {
+            put_serving_first(family);
             families.list.push_back(std::move(family));
         }
         return families;

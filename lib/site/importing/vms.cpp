@@ -154,6 +154,7 @@ private:
         if (item.parameter("hypervisor") == "qemu:///system") {
             static_cast<void>(item.take("hypervisor"));
         }
+        static_cast<void>(item.take("grant_targets")); // follows from its LUNs
         if (item.parameter("storage_loss_timeout") == "0") {
             work_.topology.policy.leave_without_storage = false;
             static_cast<void>(item.take("storage_loss_timeout"));

@@ -4,6 +4,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <algorithm>
+
 namespace twinsite::site {
 namespace {
 
@@ -327,6 +329,65 @@ TEST(ImportedLun, needs_a_mirror_that_the_cluster_manages) {
                     HasSubstr("exports the DRBD resource r0, which no cluster resource"));
     }
     EXPECT_THAT(findings_about(imported, "block"), HasSubstr("resource type is not supported"));
+}
+
+TEST(ImportedLun, has_the_target_that_its_unit_names_in_any_order) {
+    Xml group = iscsi_group("r0", "10.0.0.9");
+    set_parameter(group.children[1], "portals", "10.0.0.9:3260");
+    group.add(primitive("idle", "ocf:heartbeat:iSCSITarget",
+                        {{"iqn", "iqn.2020-01.x:idle"}, {"portals", "10.0.0.9:3260"}}));
+    const auto id = [](const Xml& resource) { return resource.get("id"); };
+    std::ranges::sort(group.children, {}, id);
+    do {
+        const Imported imported = served(group).import();
+        const Lun& lun = imported.topology.luns.at(0);
+        EXPECT_EQ(lun.target.iqn, "iqn.2020-01.x:r0");
+        EXPECT_EQ(lun.volumes.front().number, 1);
+        EXPECT_EQ(lun.address.ip, "10.0.0.9");
+        EXPECT_THAT(findings_about(imported, "idle"), HasSubstr("exports no logical unit"));
+        EXPECT_THAT(findings_about(imported, "t_r0"), Not(HasSubstr("import-not-placed")));
+    } while (std::ranges::next_permutation(group.children, {}, id).found);
+}
+
+TEST(ImportedLun, never_joins_the_units_of_different_targets) {
+    Xml group = iscsi_group("r0", "10.0.0.9");
+    group.add(
+        primitive("lu2", "ocf:heartbeat:iSCSILogicalUnit",
+                  {{"target_iqn", "iqn.2020-01.x:two"}, {"lun", "0"}, {"path", "/dev/drbd0"}}));
+    EXPECT_THAT(findings_about(served(group).import(), "p_r0"),
+                HasSubstr("lu2 belongs to the target iqn.2020-01.x:two"));
+    group.add(primitive("t2", "ocf:heartbeat:iSCSITarget", {{"iqn", "iqn.2020-01.x:two"}}));
+    const Imported imported = served(group).import();
+    EXPECT_THAT(imported.topology.luns, IsEmpty());
+    EXPECT_THAT(findings_about(imported, "p_r0"), HasSubstr("both t2 and t_r0 export"));
+}
+
+TEST(ImportedLun, has_its_addresses_in_the_order_of_the_portals_in_any_spelling) {
+    Xml group = iscsi_group("r0", "10.0.0.9");
+    group.add(primitive("six", "ocf:heartbeat:IPv6addr", {{"ipv6addr", "fd00::9"}}));
+    set_parameter(group.children[1], "portals", "[FD00:0::09]:3260 10.0.0.9");
+    const Lun lun = served(group).import().topology.luns.at(0);
+    EXPECT_EQ(lun.address.ip, "fd00::9");
+    EXPECT_EQ(lun.second_address.ip, "10.0.0.9");
+}
+
+TEST(ImportedLun, keeps_its_grant_settings) {
+    Cluster cluster = served(primitive("t", "ocf:twinsite:iscsi-target",
+                                       {{"iqn", "iqn.2020-01.x:r0"},
+                                        {"luns", "0=/dev/drbd0 1=/dev/drbd1"},
+                                        {"grant_lun", "1"},
+                                        {"grant_enforce", "false"},
+                                        {"external_luns", "0"}}));
+    EXPECT_THAT(findings_about(cluster.import(), "/luns/r0/target/grant_volume"),
+                HasSubstr("volume 1"));
+    cluster.sources.drbd = {
+        {"r0.res",
+         "resource r0 { volume 0 { device /dev/drbd0; disk /dev/x; } volume 1 { device /dev/drbd1; "
+         "disk /dev/y; } on a { address 10.1.0.1:7; } on b { address 10.1.0.2:7; } }"}};
+    const Lun lun = cluster.import().topology.luns.at(0);
+    EXPECT_TRUE(lun.is_grant_volume(lun.volumes.at(1)));
+    EXPECT_FALSE(lun.target.grant_enforce);
+    EXPECT_THAT(lun.target.external_volumes, ElementsAre(lun.volumes.at(0).name));
 }
 
 } // namespace
