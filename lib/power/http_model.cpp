@@ -1,3 +1,4 @@
+#include <twinsite/base/input_text.hpp>
 #include <twinsite/base/text.hpp>
 #include <twinsite/power/http_model.hpp>
 
@@ -16,6 +17,9 @@ using nlohmann::json;
 constexpr std::size_t longest_list = 1024;
 
 Result<json> parse(std::string_view text) {
+    if (const auto shallow = check_json_nesting(text); !shallow) {
+        return fail(ErrorKind::protocol, "the device's response is " + shallow.error().message);
+    }
     auto document = json::parse(text, nullptr, false);
     if (document.is_discarded()) {
         return fail(ErrorKind::protocol, "the device's response is not JSON");

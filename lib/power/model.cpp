@@ -2,6 +2,7 @@
 #include "json_reader.hpp"
 
 #include <twinsite/base/format_version.hpp>
+#include <twinsite/base/input_text.hpp>
 #include <twinsite/base/text.hpp>
 #include <twinsite/power/model.hpp>
 
@@ -271,7 +272,7 @@ void insert_product(nlohmann::json& value, const std::string& product) {
     constexpr std::string_view mark = "{product}";
     if (value.is_string()) {
         auto& text = value.get_ref<std::string&>();
-        for (std::size_t at = text.find(mark); at != std::string::npos; at = text.find(mark)) {
+        for (std::size_t at = text.find(mark); at != std::string::npos; at = text.find(mark, at)) {
             text.replace(at, mark.size(), product);
         }
     } else if (value.is_structured()) {
@@ -286,10 +287,17 @@ std::vector<Model> models_of(nlohmann::json document) {
     if (!whole.has("products")) {
         return {model_of(whole)};
     }
+    // Each product gets its own copy of the file.
+    constexpr std::size_t largest_expansion = 4UL * 1024 * 1024;
+    constexpr std::size_t longest_product = 128;
+    whole.at("products")
+        .require(whole.at("products").raw().size() * document.dump().size() <= largest_expansion,
+                 "the number of products times the file's size exceeds 4 MiB; split the file");
     std::vector<Model> models;
     whole.at("products").each_member([&](const std::string& name, const JsonView& product) {
         const std::string number = product.at("product").text();
         product.require(number.find('{') == std::string::npos, "product must be numeric");
+        product.require(number.size() <= longest_product, "product is too long");
         nlohmann::json one = document;
         one.erase("products");
         one.merge_patch(product.raw());
@@ -304,6 +312,8 @@ std::vector<Model> models_of(nlohmann::json document) {
 } // namespace
 
 Result<std::vector<Model>> parse_models(std::string_view json) {
+    json = TRY(utf8_text(json));
+    TRY(check_json_nesting(json));
     try {
         auto document = nlohmann::json::parse(json, nullptr, true, true);
         if (auto supported = check_json_version(document, "the model"); !supported) {

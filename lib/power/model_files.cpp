@@ -2,6 +2,7 @@
 #include <twinsite/base/file.hpp>
 #include <twinsite/base/text.hpp>
 #include <twinsite/power/model.hpp>
+#include <twinsite/power/model_names.hpp>
 
 #include <fmt/format.h>
 
@@ -62,6 +63,16 @@ std::optional<Model> called(std::vector<Model>& models, std::string_view name) {
     return std::nullopt;
 }
 
+/// The full list would not fit into a log message.
+Error unknown_model(std::string_view name, const std::vector<std::string>& known,
+                    const std::filesystem::path& folder) {
+    const std::string near = nearest(to_lower(name), known);
+    return {ErrorKind::invalid_config,
+            fmt::format("unknown model \"{}\"{}; the available models are in {}", printable(name),
+                        near.empty() ? "" : fmt::format(" (did you mean \"{}\"?)", near),
+                        folder.string())};
+}
+
 } // namespace
 
 Result<LoadedModels> load_models(const std::filesystem::path& folder, std::string_view mentioning) {
@@ -114,8 +125,18 @@ Result<Model> load_model(const std::filesystem::path& folder, std::string_view n
             names.push_back(model.name);
         }
     }
-    return fail(ErrorKind::invalid_config, fmt::format("unknown model \"{}\"; available models: {}",
-                                                       printable(name), join(names, ", ")));
+    return fail(unknown_model(name, names, folder));
+}
+
+Status check_model_name(std::string_view name) {
+    const std::vector<std::string> shipped = split(TWINSITE_SHIPPED_MODELS, ",");
+    if (name.empty() || name == "auto" || std::ranges::count(shipped, name) > 0) {
+        return {};
+    }
+    if (files_of(TWINSITE_INSTALLED_MODELS).empty()) {
+        return fail(unknown_model(name, shipped, TWINSITE_INSTALLED_MODELS));
+    }
+    return load_model(TWINSITE_INSTALLED_MODELS, name).map([](const Model&) {});
 }
 
 } // namespace twinsite::power

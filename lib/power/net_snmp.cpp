@@ -1,6 +1,7 @@
 #include "net_snmp.hpp"
 
 #include <twinsite/base/text.hpp>
+#include <twinsite/base/value_rules.hpp>
 
 #include <fmt/format.h>
 #include <stdlib.h>
@@ -162,7 +163,8 @@ int native_level(SecurityLevel level) {
 
 namespace {
 
-constexpr std::size_t shortest_password = USM_LENGTH_P_MIN;
+constexpr std::size_t shortest_password = value_rules::shortest_snmp_password;
+static_assert(shortest_password == USM_LENGTH_P_MIN);
 
 Result<std::vector<u_char>> key_of(const Keys& keys, const std::string& password,
                                    std::string_view what) {

@@ -1,4 +1,5 @@
 #include <twinsite/base/handle.hpp>
+#include <twinsite/base/input_text.hpp>
 #include <twinsite/base/text.hpp>
 #include <twinsite/xml/document.hpp>
 
@@ -36,14 +37,41 @@ std::string reason_of(xmlParserCtxt& parser) {
                : fmt::format("line {}: {}", error->line, printable(trim(error->message)));
 }
 
+/// libxml2 needs quadratic time for the attributes of one element.
+Status check_attribute_counts(std::string_view text) {
+    constexpr std::size_t most = 1024;
+    for (auto at = text.find('<'); at != std::string_view::npos;) {
+        const auto next = text.find('<', at + 1);
+        const std::string_view tag = text.substr(at, next - at);
+        at = next;
+        if (tag.size() < most || tag.starts_with("<!")) {
+            continue;
+        }
+        std::size_t count = 0;
+        for (std::size_t i = 0; i < tag.size() && tag[i] != '>'; ++i) {
+            if (tag[i] == '"' || tag[i] == '\'') {
+                i = std::min(tag.find(tag[i], i + 1), tag.size());
+                ++count;
+            }
+        }
+        if (count > most) {
+            return fail(ErrorKind::invalid_config,
+                        fmt::format("an element has more than {} attributes", most));
+        }
+    }
+    return {};
+}
+
 Result<Document> parse_with(int options, std::string_view text, std::size_t limit) {
     if (trim(text).empty()) {
         return fail(ErrorKind::invalid_config, "the XML is empty");
     }
+    text = TRY(utf8_text(text));
     if (text.size() > std::min<std::size_t>(limit, INT_MAX) ||
         text.find('\0') != std::string_view::npos) {
         return fail(ErrorKind::invalid_config, "the input is not XML: it is binary or too large");
     }
+    TRY(check_attribute_counts(text));
     const ParserContext parser(xmlNewParserCtxt());
     if (!parser) {
         return fail(ErrorKind::internal, "cannot create a libxml2 parser");

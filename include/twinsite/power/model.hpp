@@ -140,7 +140,7 @@ struct LoadedModels {
 /// Error not_installed: there is no model at all.
 Result<LoadedModels> load_models(const std::filesystem::path& folder,
                                  std::string_view mentioning = {});
-/// The model called NAME. Error invalid_config that lists the known names.
+/// The model called NAME. Error invalid_config that suggests a similar name.
 Result<Model> load_model(const std::filesystem::path& folder, std::string_view name);
 
 } // namespace twinsite::power

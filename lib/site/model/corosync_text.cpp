@@ -9,13 +9,21 @@ namespace twinsite::site {
 
 namespace {
 
+constexpr std::size_t largest_corosync_file = 1024UL * 1024;
+constexpr std::size_t most_corosync_nodes = 1024;
+constexpr std::size_t deepest_corosync_section = 16;
+constexpr std::size_t longest_corosync_path = 255; // Corosync's own limit
+
 class Reader {
 public:
     CorosyncText read(std::string_view text) {
+        if (text.size() > largest_corosync_file) {
+            refuse(fmt::format("the file is larger than {} bytes", largest_corosync_file));
+            return std::move(text_);
+        }
         for (const std::string_view raw : lines(text)) {
             ++text_.number;
             if (const std::string_view line = trim(raw); !line.starts_with('#') && !take(line)) {
-                text_.problem = "this \"}\" closes nothing";
                 return std::move(text_);
             }
         }
@@ -30,6 +38,7 @@ private:
     struct Section {
         std::string name;
         std::size_t instance;
+        std::string path;
     };
 
     CorosyncText text_;
@@ -37,24 +46,36 @@ private:
     std::size_t begun_ = 0;
 
     [[nodiscard]] std::string path() const {
-        std::vector<std::string> names;
-        for (const Section& section : sections_) {
-            names.push_back(section.name);
-        }
-        return join(names, ".");
+        return sections_.empty() ? "" : sections_.back().path;
+    }
+
+    bool refuse(std::string problem) {
+        text_.problem = std::move(problem);
+        return false;
     }
 
     bool take(std::string_view line) {
         if (const auto brace = line.find('{'); brace != std::string_view::npos) {
-            sections_.push_back({std::string(trim(line.substr(0, brace))), ++begun_});
-            text_.members += path() == "nodelist.node" ? 1 : 0;
+            const std::string name(trim(line.substr(0, brace)));
+            sections_.push_back({name, ++begun_, sections_.empty() ? name : path() + "." + name});
+            if (sections_.size() > deepest_corosync_section) {
+                return refuse(fmt::format("sections are nested deeper than {} levels",
+                                          deepest_corosync_section));
+            }
+            if (path().size() > longest_corosync_path) {
+                return refuse(fmt::format("the section's path is longer than {} characters",
+                                          longest_corosync_path));
+            }
+            if (path() == "nodelist.node" && ++text_.members > most_corosync_nodes) {
+                return refuse(fmt::format("there are more than {} nodes", most_corosync_nodes));
+            }
         } else if (const auto colon = line.find(':'); colon != std::string_view::npos) {
             text_.lines.push_back({path(), sections_.empty() ? 0 : sections_.back().instance,
                                    std::string(trim(line.substr(0, colon))),
                                    std::string(trim(line.substr(colon + 1)))});
         } else if (line.find('}') != std::string_view::npos) {
             if (sections_.empty()) {
-                return false;
+                return refuse("this \"}\" closes nothing");
             }
             sections_.pop_back();
         }
