@@ -91,6 +91,12 @@ Finding wrong_disk(const Topology& topology, const Vm& vm, const Xml* source) {
                             disk->lun.target.iqn, disk->volume.number, disk->lun.address.ip)};
     }
     for (const Disk& disk : all_disks(topology)) {
+        if (source != nullptr && disk.lun.is_grant_volume(disk.volume) &&
+            is_disk_of(*source, disk)) {
+            return {"vm-disk-not-on-lun", Severity::error, vm.config,
+                    fmt::format("{} opens {}, which stores the grant record", vm.name, disk.name()),
+                    "Put the disk on another volume."};
+        }
         const bool same_lun =
             std::find(vm.luns.begin(), vm.luns.end(), disk.lun.name) != vm.luns.end();
         if (source != nullptr && same_lun && is_disk_of(*source, disk)) {

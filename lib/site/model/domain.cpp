@@ -1,6 +1,7 @@
 #include "lib/site/model/address_bits.hpp"
 #include "lib/site/model/domain_elements.hpp"
 
+#include <twinsite/base/canonical.hpp>
 #include <twinsite/base/scsi_identity.hpp>
 #include <twinsite/base/text.hpp>
 #include <twinsite/site/domain.hpp>
@@ -115,7 +116,9 @@ bool is_session_disk_of(std::string_view device, const Disk& disk) {
     device = whole_device(device.substr(folder.size()));
     const auto& [lun, volume] = disk;
     for (const Address& address : lun.addresses()) {
-        for (const std::string& portal : {address.ip, fmt::format("[{}]", address.ip)}) {
+        for (const std::string& portal :
+             {address.ip, "[" + address.ip + "]", canonical_address(address.ip),
+              "[" + canonical_address(address.ip) + "]"}) {
             const std::string name =
                 fmt::format("ip-{}:3260-iscsi-{}-lun-{}", portal, lun.target.iqn, volume.number);
             if (device == name || device.ends_with("-" + name)) {

@@ -13,6 +13,17 @@ bool only_plain(std::string_view text, std::string_view extra) {
     });
 }
 
+std::string in_double_quotes(std::string_view text) {
+    std::string quoted = "\"";
+    for (const char c : text) {
+        if (c == '"' || c == '\\') {
+            quoted += '\\';
+        }
+        quoted += c;
+    }
+    return quoted + "\"";
+}
+
 } // namespace
 
 std::string shell_word(std::string_view text) {
@@ -31,17 +42,11 @@ std::string shell_word(std::string_view text) {
 }
 
 std::string crmsh_word(std::string_view text) {
-    if (only_plain(text, "-_./:,@+%")) {
-        return std::string(text);
-    }
-    std::string quoted = "\"";
-    for (const char c : text) {
-        if (c == '"' || c == '\\') {
-            quoted += '\\';
-        }
-        quoted += c;
-    }
-    return quoted + "\"";
+    return only_plain(text, "-_./:,@+%") ? std::string(text) : in_double_quotes(text);
+}
+
+std::string drbd_path(std::string_view text) {
+    return only_plain(text, "-_./") ? std::string(text) : in_double_quotes(text);
 }
 
 std::string to_line(const Xml& xml) {

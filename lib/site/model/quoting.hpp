@@ -14,6 +14,9 @@ std::string shell_word(std::string_view text);
 /// One word for crmsh: in double quotes when it has blanks or characters crmsh splits at.
 std::string crmsh_word(std::string_view text);
 
+/// A path in drbd.conf(5), quoted if necessary.
+std::string drbd_path(std::string_view text);
+
 /// XML on one line.
 std::string to_line(const Xml& xml);
 

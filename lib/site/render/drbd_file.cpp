@@ -1,5 +1,8 @@
+#include "lib/site/model/drbd_syntax.hpp"
 #include "lib/site/model/policy.hpp"
+#include "lib/site/model/quoting.hpp"
 
+#include <twinsite/base/canonical.hpp>
 #include <twinsite/base/text.hpp>
 #include <twinsite/site/render.hpp>
 #include <twinsite/site/times.hpp>
@@ -20,11 +23,9 @@ std::string fencing(const Lun& lun) {
     return fmt::format("        fencing {};\n", drbd_fencing(lun));
 }
 
-const std::string& storage_address(const Node& node) {
-    return node.storage_address.empty() ? node.cluster_addresses.front() : node.storage_address;
-}
-
-std::string endpoint(const std::string& address, std::int64_t port) {
+/// drbdadm does not accept every spelling of an IPv6 address.
+std::string endpoint(const std::string& given, std::int64_t port) {
+    const std::string address = canonical_address(given);
     if (address.find(':') != std::string::npos) {
         return fmt::format("ipv6 [{}]:{}", address, port);
     }
@@ -69,7 +70,8 @@ std::int64_t share_of_wire(const Topology& topology, const Lun& lun) {
     for (const auto& [members, at_once] : resyncs) {
         all += at_once;
     }
-    return std::max<std::int64_t>(1, lun.mirror.resync_mib / std::max<std::int64_t>(1, all));
+    return std::clamp<std::int64_t>(lun.mirror.resync_mib / std::max<std::int64_t>(1, all), 1,
+                                    highest_drbd_rate_mib);
 }
 
 bool is_nine(const Lun& lun) {
@@ -92,7 +94,8 @@ bool is_all_thin(const Topology& topology, const Lun& lun) {
     const auto thin = [&](const Replica& replica) {
         const Node* node = topology.node(replica.node);
         const auto parts = split(node == nullptr ? "" : node->pool, "/");
-        return parts.size() == 2 && replica.disk.starts_with("/dev/" + parts.front() + "/");
+        return parts.size() == 2 &&
+               canonical_device(replica.disk).starts_with("/dev/" + parts.front() + "/");
     };
     return std::ranges::all_of(lun.volumes, [&](const Volume& volume) {
         return !volume.replicas.empty() && std::ranges::all_of(volume.replicas, thin);
@@ -147,7 +150,7 @@ std::string disks_on(const Lun& lun, std::string_view node) {
     for (const Volume& volume : lun.volumes) {
         const auto copy = std::find_if(volume.replicas.begin(), volume.replicas.end(),
                                        [&](const Replica& each) { return each.node == node; });
-        const std::string disk = copy == volume.replicas.end() ? "none" : copy->disk;
+        const std::string disk = copy == volume.replicas.end() ? "none" : drbd_path(copy->disk);
         out += lun.has_named_volumes() ? fmt::format("        volume {} {{\n"
                                                      "            disk {};\n"
                                                      "        }}\n",
@@ -166,8 +169,8 @@ std::string host_section(const Topology& topology, const Lun& lun, const Node& n
     }
     out += disks_on(lun, node.name);
     if (lun.mirror.paths.empty()) {
-        out +=
-            fmt::format("        address {};\n", endpoint(storage_address(node), lun.mirror.port));
+        out += fmt::format("        address {};\n",
+                           endpoint(replication_address(node), lun.mirror.port));
     }
     if (!lun.has_named_volumes() && lun.has_replica_on(node.name)) {
         out += "        meta-disk internal;\n";
@@ -183,7 +186,7 @@ std::string connection_section(const Lun& lun, const Node& one, const Node& othe
     };
     std::string out = "    connection {\n";
     if (lun.mirror.paths.empty()) {
-        out += host(one, storage_address(one)) + host(other, storage_address(other));
+        out += host(one, replication_address(one)) + host(other, replication_address(other));
     }
     for (const MirrorPath& path : lun.mirror.paths) {
         out += fmt::format("        path {{\n    {}    {}        }}\n",
