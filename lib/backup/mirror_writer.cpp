@@ -39,6 +39,9 @@ Result<BlockComparison> compare_block(const Image& image, const MirrorTarget& ta
         }
         result.found.push_back(contents[digest]);
     }
+    if (target.progress) {
+        target.progress(block * block_size + image.bytes_in(block));
+    }
     if (contents.size() > 1) {
         result.wanted = TRY(image.checked(block, result.digest));
     }

@@ -16,17 +16,21 @@ constexpr std::size_t digest_size = 64;
 constexpr std::int64_t largest_number = std::int64_t{1} << 60;
 
 bool is_hexadecimal(std::string_view text, std::size_t size = digest_size) {
-    return text.size() == size &&
-           text.find_first_not_of("0123456789abcdef") == std::string_view::npos;
+    return text.size() == size && std::ranges::all_of(text, [](char c) {
+               return (c >= '0' && c <= '9') || (c >= 'a' && c <= 'f');
+           });
 }
 
 std::string last_line_for(std::string_view text) {
     return fmt::format("end {}\n", digest_of(text));
 }
 
-bool take_line(Manifest& manifest, std::string_view line) {
-    if (is_hexadecimal(line) && !manifest.disks.empty()) {
-        manifest.disks.back().digests.emplace_back(line);
+/// For each disk, its lines of the manifest's text.
+using DigestLines = std::vector<std::vector<std::string_view>>;
+
+bool take_line(Manifest& manifest, DigestLines& digests, std::string_view line) {
+    if (is_hexadecimal(line) && !digests.empty()) {
+        digests.back().push_back(line);
         return true;
     }
     const auto words = split(line);
@@ -39,6 +43,7 @@ bool take_line(Manifest& manifest, std::string_view line) {
         manifest.time = std::min(*number, std::int64_t{1} << 37); // a calendar has its end
     } else if (words[0] == "disk" && number) {
         manifest.disks.push_back({words[1], *number});
+        digests.emplace_back();
     } else if (words[0] == "file" && is_hexadecimal(words[2])) {
         manifest.files[words[1]] = words[2];
     } else {
@@ -58,28 +63,16 @@ std::set<std::string> digests_in(const Manifest& manifest) {
     return all;
 }
 
-Status lock(Session& session, const std::string& folder) {
-    return session.lock(folder + "/lock", Milliseconds(5000)).map_error([](const Error& error) {
+Status lock(Session& session, const std::string& folder, bool shared) {
+    const auto take = shared ? &Session::lock_shared : &Session::lock;
+    return (session.*take)(folder + "/lock", Milliseconds(5000)).map_error([](const Error& error) {
         return error.kind == ErrorKind::conflict
                    ? error.in("another backup or restore is under way")
                    : error;
     });
 }
 
-} // namespace
-
-std::string to_text(const Manifest& manifest) {
-    std::string text = fmt::format("{} 1\nmade {} {}\n", heading, manifest.cluster, manifest.time);
-    for (const auto& [name, digest] : manifest.files) {
-        text += fmt::format("file {} {}\n", name, digest);
-    }
-    for (const Manifest::Disk& disk : manifest.disks) {
-        text += fmt::format("disk {} {}\n{}\n", disk.name, disk.bytes, join(disk.digests, "\n"));
-    }
-    return text + last_line_for(text);
-}
-
-Result<Manifest> parse_manifest(std::string_view text) {
+Result<Manifest> parse_outline(std::string_view text, DigestLines& digests) {
     const auto first = split(text.substr(0, text.find('\n')));
     const bool recognized = !first.empty() && first.front() == heading;
     if (recognized && first.size() > 1) {
@@ -88,18 +81,49 @@ Result<Manifest> parse_manifest(std::string_view text) {
     const std::string_view body = text.substr(0, text.rfind("\nend ") + 1);
     const auto all = lines(body);
     Manifest manifest;
-    const bool whole = text.substr(body.size()) == last_line_for(body) && !all.empty() &&
-                       recognized &&
-                       std::all_of(all.begin() + 1, all.end(),
-                                   [&](auto line) { return take_line(manifest, line); }) &&
-                       !manifest.disks.empty() &&
-                       std::ranges::all_of(manifest.disks, [](const Manifest::Disk& disk) {
-                           return std::ssize(disk.digests) == Image{disk.name, disk.bytes}.blocks();
-                       });
+    const bool whole =
+        text.substr(body.size()) == last_line_for(body) && !all.empty() && recognized &&
+        std::all_of(all.begin() + 1, all.end(),
+                    [&](auto line) { return take_line(manifest, digests, line); }) &&
+        !manifest.disks.empty() &&
+        std::ranges::equal(manifest.disks, digests, [](const auto& disk, const auto& own) {
+            return std::ssize(own) == Image{disk.name, disk.bytes}.blocks();
+        });
     if (!whole) {
         return fail(ErrorKind::protocol, "the manifest is damaged");
     }
     return manifest;
+}
+
+std::string manifest_header(const Manifest& manifest) {
+    std::string text = fmt::format("{} 1\nmade {} {}\n", heading, manifest.cluster, manifest.time);
+    for (const auto& [name, digest] : manifest.files) {
+        text += fmt::format("file {} {}\n", name, digest);
+    }
+    return text;
+}
+
+} // namespace
+
+std::string to_text(const Manifest& manifest) {
+    std::string text = manifest_header(manifest);
+    for (const Manifest::Disk& disk : manifest.disks) {
+        text += fmt::format("disk {} {}\n{}\n", disk.name, disk.bytes, join(disk.digests, "\n"));
+    }
+    return text + last_line_for(text);
+}
+
+Result<Manifest> parse_manifest(std::string_view text) {
+    DigestLines digests;
+    Manifest manifest = TRY(parse_outline(text, digests));
+    for (std::size_t i = 0; i < digests.size(); ++i) {
+        manifest.disks[i].digests = {digests[i].begin(), digests[i].end()};
+    }
+    return manifest;
+}
+
+std::string block_file(const std::string& directory, const std::string& digest) {
+    return fmt::format("{}/blocks/{:.2}/{}", directory, digest, digest);
 }
 
 std::string describe_blocks(const Manifest& manifest, const std::set<std::string>& digests) {
@@ -128,11 +152,23 @@ std::string Store::manifest_path(std::int64_t number) const {
 }
 
 std::string Store::block_path(const std::string& digest) const {
-    return fmt::format("{}/blocks/{:.2}/{}", folder_, digest, digest);
+    return block_file(folder_, digest);
 }
 
 Result<std::string> Store::get(const std::string& path) {
-    return session_.ask({"get", path}).map([](const auto& parts) { return join(parts, ""); });
+    return session_.ask({"get", path}).map([](deploy::Message parts) {
+        return parts.empty() ? "" : std::move(parts.front());
+    });
+}
+
+Status Store::put(const std::string& path, std::string bytes) {
+    deploy::Message request{"put", path};
+    request.push_back(std::move(bytes));
+    return change(request);
+}
+
+Status Store::write_block(const std::string& digest, std::string bytes) {
+    return put(block_path(digest), std::move(bytes));
 }
 
 Status Store::change(const deploy::Message& request) {
@@ -141,23 +177,23 @@ Status Store::change(const deploy::Message& request) {
 
 Status Store::open_for(const std::string& cluster) {
     TRY(change({"folder", folder_}));
-    TRY(lock(session_, folder_));
+    TRY(lock(session_, folder_, false));
     const auto all = TRY(numbers());
     // A damaged manifest is no reason to go without new backups.
-    const auto newest = all.empty() ? Manifest{cluster} : manifest(all.back());
+    const auto newest = all.empty() ? StoredBackup{{cluster}} : load(all.back());
     if (!newest && is_newer_format(newest.error())) {
         return fail(newest.error());
     }
-    if (newest && newest->cluster != cluster) {
+    if (newest && newest->outline.cluster != cluster) {
         return fail(ErrorKind::conflict,
                     fmt::format("{} has backups of the cluster {}; use another directory", folder_,
-                                newest->cluster));
+                                newest->outline.cluster));
     }
     return change({"folder", folder_ + "/blocks"});
 }
 
 Status Store::open_to_read() {
-    Status locked = lock(session_, folder_);
+    Status locked = lock(session_, folder_, true);
     return !locked && locked.error().kind == ErrorKind::conflict ? locked : Status();
 }
 
@@ -178,6 +214,43 @@ Result<Manifest> Store::manifest(std::int64_t number) {
     const std::string text = TRY(get(manifest_path(number)));
     return parse_manifest(text).map_error(
         [&](const Error& error) { return error.in(manifest_path(number)); });
+}
+
+Result<StoredBackup> Store::load(std::int64_t number) {
+    const auto parsed = std::make_shared<std::pair<std::string, DigestLines>>();
+    parsed->first = TRY(get(manifest_path(number)));
+    auto outline = parse_outline(parsed->first, parsed->second);
+    if (!outline) {
+        return fail(outline.error().in(manifest_path(number)));
+    }
+    StoredBackup backup{*std::move(outline)};
+    for (const Manifest::Disk& disk : backup.outline.disks) {
+        const auto digest = [parsed, index = backup.images.size()](std::int64_t block) {
+            return std::string(parsed->second[index].at(static_cast<std::size_t>(block)));
+        };
+        backup.images.push_back(
+            {disk.name, disk.bytes, digest, [store = *this, digest](std::int64_t block) mutable {
+                 return store.get(store.block_path(digest(block)));
+             }});
+    }
+    return backup;
+}
+
+Result<std::int64_t> Store::newest_time(const std::string& cluster) {
+    const auto all = numbers();
+    if (!all && all.error().kind != ErrorKind::not_found) {
+        return fail(all.error());
+    }
+    if (!all || all->empty()) {
+        return 0;
+    }
+    const std::string start = TRY(session_.run({"head", "-c", "512", manifest_path(all->back())}));
+    const auto first = lines(start);
+    Manifest header;
+    DigestLines none;
+    return first.size() > 2 && take_line(header, none, first[1]) && header.cluster == cluster
+               ? header.time
+               : 0;
 }
 
 std::vector<Image> Store::images(const Manifest& manifest) {
@@ -205,8 +278,13 @@ Result<std::string> Store::read_block(const std::string& digest) {
 
 Result<std::set<std::string>> Store::find_damaged(const Manifest& manifest) {
     std::set<std::string> damaged;
-    for (const std::string& digest : digests_in(manifest)) {
+    const auto all = digests_in(manifest);
+    std::int64_t done = 0;
+    for (const std::string& digest : all) {
         const auto bytes = read_block(digest);
+        if (progress_) {
+            progress_(++done, std::ssize(all));
+        }
         if (bytes) {
             continue;
         }
@@ -236,9 +314,7 @@ Status Store::verify(const Manifest& manifest) {
                     describe_blocks(manifest, damaged)));
 }
 
-/// With what a writer who was killed has left of one.
-Result<std::set<std::string>> Store::stored_blocks() {
-    std::set<std::string> all;
+Status Store::for_each_block(const std::function<Status(const std::string&)>& visit) {
     const auto folders = TRY(session_.ask({"list", folder_ + "/blocks"}));
     for (const std::string& prefix : folders) {
         if (!is_hexadecimal(prefix, 2)) {
@@ -248,37 +324,46 @@ Result<std::set<std::string>> Store::stored_blocks() {
             TRY(session_.ask({"list", fmt::format("{}/blocks/{}", folder_, prefix)}));
         for (const std::string& name : names) {
             if (name.starts_with(prefix) && is_hexadecimal(name.substr(0, name.rfind(".new")))) {
-                all.insert(name);
+                TRY(visit(name));
             }
         }
     }
-    return all;
+    return {};
 }
 
 Result<Store::Added> Store::add(const Contents& contents, bool full) {
     const auto older = TRY(numbers());
-    auto stored = TRY(full ? std::set<std::string>() : stored_blocks());
+    std::set<std::string> stored;
+    TRY(full ? Status() : for_each_block([&](const std::string& digest) {
+        stored.insert(digest);
+        return Status();
+    }));
     Added added{.number = older.empty() ? 1 : older.back() + 1};
-    Manifest made{contents.cluster, contents.time};
+    Manifest header{contents.cluster, contents.time};
+    for (const auto& [name, text] : contents.files) {
+        header.files[name] = digest_of(text);
+        TRY(write_block(header.files[name], text));
+    }
+    std::string text = manifest_header(header);
     for (const Image& image : contents.images) {
-        made.disks.push_back({image.name, image.bytes});
+        text += fmt::format("disk {} {}\n", image.name, image.bytes);
+        text.reserve(text.size() +
+                     static_cast<std::size_t>(image.blocks() + 2) * (digest_size + 1));
         added.bytes += image.bytes;
         for (std::int64_t block = 0; block < image.blocks(); ++block) {
             const std::string digest = TRY(image.digest(block));
-            made.disks.back().digests.push_back(digest);
+            text.append(digest).push_back('\n');
             if (stored.insert(digest).second) {
                 std::string bytes = TRY(image.checked(block, digest));
                 added.new_bytes += std::ssize(bytes);
-                TRY(change({"put", block_path(digest), std::move(bytes)}));
+                TRY(write_block(digest, std::move(bytes)));
             }
         }
     }
-    for (const auto& [name, text] : contents.files) {
-        made.files[name] = digest_of(text);
-        TRY(change({"put", block_path(made.files[name]), text}));
-    }
-    TRY(change({"put", manifest_path(added.number), to_text(made)}));
-    return manifest(added.number).map([&](const Manifest&) { return added; });
+    stored.clear();
+    text += last_line_for(text);
+    TRY(put(manifest_path(added.number), std::move(text)));
+    return load(added.number).map([&](const StoredBackup&) { return added; });
 }
 
 Status Store::prune(std::size_t keep) {
@@ -286,11 +371,16 @@ Status Store::prune(std::size_t keep) {
     const std::size_t going = keep == 0 ? 0 : all.size() - std::min(keep, all.size());
     std::set<std::string> needed;
     for (std::size_t i = going; i < all.size(); ++i) {
-        const Manifest kept = TRY(manifest(all[i]));
-        needed.merge(digests_in(kept));
+        const StoredBackup kept = TRY(load(all[i]));
+        needed.merge(digests_in(kept.outline));
+        for (const Image& image : kept.images) {
+            for (std::int64_t block = 0; block < image.blocks(); ++block) {
+                needed.insert(TRY(image.digest(block)));
+            }
+        }
     }
     for (std::size_t i = 0; i < going; ++i) {
-        if (const auto old = manifest(all[i]);
+        if (const auto old = load(all[i]);
             !old && (is_newer_format(old.error()) || old.error().kind != ErrorKind::protocol)) {
             return fail(old.error());
         }
@@ -298,13 +388,9 @@ Status Store::prune(std::size_t keep) {
     for (std::size_t i = 0; i < going; ++i) {
         TRY(change({"remove", manifest_path(all[i])}));
     }
-    const auto stored = TRY(stored_blocks());
-    for (const std::string& digest : stored) {
-        if (!needed.contains(digest)) {
-            TRY(change({"remove", block_path(digest)}));
-        }
-    }
-    return {};
+    return for_each_block([&](const std::string& digest) {
+        return needed.contains(digest) ? Status() : change({"remove", block_path(digest)});
+    });
 }
 
 } // namespace twinsite::backup

@@ -55,7 +55,8 @@ LogicalVolume parse_logical_volume(std::string_view line) {
             .metadata_percent = lvm_percentage(fields["LVM2_METADATA_PERCENT"]),
             .invalid = attributes.find_first_of("IS", 4) == 4,
             .zeroing = attributes.find('z', 7) == 7,
-            .discards = fields["LVM2_DISCARDS"].ends_with("passdown")};
+            .discards = fields["LVM2_DISCARDS"].ends_with("passdown"),
+            .read_only = attributes.find('r', 1) == 1};
 }
 
 Status check_available(const std::string& what, std::int64_t available, std::int64_t needed,

@@ -6,9 +6,12 @@
 #include <twinsite/base/text.hpp>
 #include <twinsite/deploy/session.hpp>
 
+#include <fcntl.h>
 #include <fmt/format.h>
+#include <sys/file.h>
 #include <unistd.h>
 
+#include <cerrno>
 #include <csignal>
 
 namespace twinsite::deploy {
@@ -24,6 +27,16 @@ std::string text_of(Milliseconds time) {
 
 Milliseconds time_in(const std::string& text) {
     return Milliseconds(parse_integer(text, 0, longest_wait.count()).value_or(0));
+}
+
+Result<FileDescriptor> try_shared_session_lock(const std::string& path) {
+    FileDescriptor file(
+        ::open(path.c_str(), O_RDONLY | O_CREAT | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC, 0600));
+    if (file.valid() && ::flock(file.get(), LOCK_SH | LOCK_NB) == 0) {
+        return file;
+    }
+    return errno == EWOULDBLOCK ? fail(ErrorKind::conflict, path + " is locked by another process")
+                                : fail(error_from_errno(errno, path));
 }
 
 class Server {
@@ -72,8 +85,8 @@ private:
             return execute({request.begin() + 3, request.end()}, request[2],
                            after(time_in(request[1])));
         }
-        if (verb == "lock" && request.size() == 3) {
-            TRY(lock(request[1], after(time_in(request[2]))));
+        if ((verb == "lock" || verb == "lock-shared") && request.size() == 3) {
+            TRY(lock(request[1], verb != "lock", after(time_in(request[2]))));
         } else if (verb == "defer" && request.size() > 1) {
             idle_ = time_in(request[1]);
             if (request.size() > 2) {
@@ -99,10 +112,10 @@ private:
         return Message{std::move(output.out)};
     }
 
-    Status lock(const std::string& file, const Deadline& deadline) {
+    Status lock(const std::string& file, bool shared, const Deadline& deadline) {
         Result<FileDescriptor> taken;
         poll_until(clock_, deadline, Milliseconds(100), [&] {
-            taken = try_lock_file(file);
+            taken = shared ? try_shared_session_lock(file) : try_lock_file(file);
             return taken || taken.error().kind != ErrorKind::conflict;
         });
         locks_.push_back(TRY(std::move(taken)));
@@ -162,7 +175,7 @@ Session::Session(std::string name, std::unique_ptr<process::Dialogue> dialogue)
     , dialogue_(std::move(dialogue)) {}
 
 Session::~Session() {
-    if (dialogue_) {
+    if (dialogue_ || in_process_) {
         static_cast<void>(undo());
     }
 }
@@ -189,7 +202,18 @@ Result<Session> Session::open(std::string name, const Words& argv, std::string_v
     return session;
 }
 
+Session Session::over(std::string name, Handler far_end) {
+    Session session(std::move(name), nullptr);
+    session.in_process_ = std::make_unique<Handler>(std::move(far_end));
+    session.protocol_ = newest_protocol;
+    return session;
+}
+
 Result<Message> Session::ask(const Message& request, Milliseconds timeout) {
+    if (in_process_) {
+        return (*in_process_)(request).map_error(
+            [&](const Error& error) { return error.in(name_); });
+    }
     auto answer = dialogue_->ask(request, Deadline::after(SystemClock(), timeout + for_the_way));
     if (!answer) {
         return fail(answer.error().in(name_));
@@ -219,6 +243,11 @@ Status Session::execute(Words argv, const std::string& input, Milliseconds timeo
 
 Status Session::lock(const std::string& file, Milliseconds wait) {
     return tell({"lock", file, text_of(wait)}, wait);
+}
+
+Status Session::lock_shared(const std::string& file, Milliseconds wait) {
+    const Status locked = tell({"lock-shared", file, text_of(wait)}, wait);
+    return !locked && locked.error().kind == ErrorKind::protocol ? lock(file, wait) : locked;
 }
 
 Status Session::defer(Words argv, Milliseconds idle) {

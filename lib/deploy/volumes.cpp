@@ -1,6 +1,7 @@
 #include "lib/deploy/disks.hpp"
 
 #include <twinsite/base/text.hpp>
+#include <twinsite/base/tool_commands.hpp>
 #include <twinsite/deploy/disk_preparation.hpp>
 #include <twinsite/deploy/volumes.hpp>
 #include <twinsite/site/domain.hpp>
@@ -197,16 +198,16 @@ std::vector<Step> joining_steps(const Lun& lun, std::vector<RunningCopy> copies)
     for (RunningCopy& copy : copies) {
         steps.push_back(step(copy.node,
                              "reconfigure mirror " + lun.name + " to attach the new volume",
-                             {"drbdadm", "adjust", lun.name}));
+                             drbdadm::command({"adjust", lun.name})));
         steps.back().files = {std::move(copy.file)};
     }
     steps.push_back(step(copies.back().node, "wait for the other copy of " + lun.name,
-                         {"drbdadm", "wait-connect", lun.name}));
+                         drbdadm::command({"wait-connect", lun.name})));
     // On 8.4 a copy takes its peer's resync rates, which are the defaults until that has its disk.
     if (!is_nine(lun)) {
         for (const RunningCopy& copy : copies) {
             steps.push_back(step(copy.node, "set the resync rates of " + lun.name,
-                                 {"drbdadm", "adjust", lun.name}));
+                                 drbdadm::command({"adjust", lun.name})));
         }
     }
     return steps;
@@ -222,7 +223,7 @@ std::vector<Step> promotion_steps(const site::Topology& topology, const Reports&
                 });
             if (ours && mirror.promoted == Promoted::partly) {
                 steps.push_back(step(node, "promote the new volume of " + mirror.name,
-                                     {"drbdadm", "primary", mirror.name}));
+                                     drbdadm::command({"primary", mirror.name})));
             }
         }
     }
@@ -243,8 +244,8 @@ std::vector<Step> leaving_steps(const Lun& lun, const Volume& volume,
             steps.push_back(step(copy.node, "demote " + volume_name(lun, volume),
                                  {"drbdsetup", "secondary", minor}));
         }
-        steps.push_back(
-            step(copy.node, "detach " + volume_name(lun, volume), {"drbdadm", "adjust", lun.name}));
+        steps.push_back(step(copy.node, "detach " + volume_name(lun, volume),
+                             drbdadm::command({"adjust", lun.name})));
         steps.back().files = {std::move(copy.file)};
     }
     return steps;

@@ -27,6 +27,7 @@ struct Image {
     std::function<Result<std::string>(std::int64_t block)> read{};
 
     [[nodiscard]] std::int64_t blocks() const { return (bytes + block_size - 1) / block_size; }
+    [[nodiscard]] std::int64_t bytes_in(std::int64_t block) const;
     /// Error protocol: the block does not have the digest EXPECTED.
     [[nodiscard]] Result<std::string> checked(std::int64_t block,
                                               const std::string& expected) const;
@@ -44,6 +45,9 @@ Image image_of(const Device& device, std::string name, std::int64_t bytes);
 
 /// Writes the blocks that differ, and reads each back. Returns how many bytes that were.
 Result<std::int64_t> write_image(const Image& image, const Device& to);
+
+/// Whether the far end knows the requests "copy", "zeros" and "discard".
+bool has_bulk_requests(Session& session);
 
 /// The far end of this, and of a Store.
 Result<deploy::Message> answer(const deploy::Message& request);

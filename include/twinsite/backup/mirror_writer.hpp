@@ -19,6 +19,7 @@ struct MirrorTarget {
     std::vector<Replica> replicas;
     std::int64_t piece_bytes = 4096;
     std::function<Status()> before_write{}; ///< for each block that differs; an error stops it
+    std::function<void(std::int64_t done_bytes)> progress{};
 };
 
 /// In whole chunks of one replica.

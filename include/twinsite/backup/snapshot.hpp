@@ -32,6 +32,8 @@ std::string_view to_string(Snapshot::State state);
 
 /// The name of those that last for one command. Nobody else can give it.
 inline constexpr const char* temporary = "_temporary";
+/// Begins the names of the thin snapshots that backups keep as the base of the next one.
+inline constexpr const char* base_prefix = "_base-";
 /// Error invalid_config.
 Status check_snapshot_name(const std::string& name);
 

@@ -32,6 +32,14 @@ Result<Manifest> parse_manifest(std::string_view text);
 /// The files and byte ranges that DIGESTS stand for.
 std::string describe_blocks(const Manifest& manifest, const std::set<std::string>& digests);
 
+std::string block_file(const std::string& directory, const std::string& digest);
+
+/// A backup in about half the memory of its Manifest.
+struct StoredBackup {
+    Manifest outline; ///< its disks have no digests
+    std::vector<Image> images{};
+};
+
 /// What is to be backed up.
 struct Contents {
     std::string cluster;
@@ -47,6 +55,9 @@ public:
         : session_(session)
         , folder_(std::move(folder)) {}
 
+    [[nodiscard]] Session& session() const { return session_; }
+    [[nodiscard]] const std::string& directory() const { return folder_; }
+
     /// Before add() and prune(): makes the folder, not its parent, and takes its lock.
     /// Error conflict: another command has it, or the backups are those of another cluster.
     Status open_for(const std::string& cluster);
@@ -56,11 +67,21 @@ public:
     /// The oldest first. Error not_found: there is no such folder.
     Result<std::vector<std::int64_t>> numbers();
     Result<Manifest> manifest(std::int64_t number);
+    Result<StoredBackup> load(std::int64_t number);
+    /// Of the newest backup, from the start of its manifest alone; 0 if CLUSTER has none here.
+    Result<std::int64_t> newest_time(const std::string& cluster);
     std::vector<Image> images(const Manifest& manifest);
     /// Reads every block of a backup. The error names those that are missing or damaged.
     Status verify(const Manifest& manifest);
     /// The digests of those. They are set aside, so that the next backup stores them again.
     Result<std::set<std::string>> find_damaged(const Manifest& manifest);
+    /// PROGRESS gets the numbers of blocks that are done, and of all.
+    void on_verification(std::function<void(std::int64_t, std::int64_t)> progress) {
+        progress_ = std::move(progress);
+    }
+    /// Also visits the partial files of killed writers.
+    Status for_each_block(const std::function<Status(const std::string&)>& visit);
+    Status write_block(const std::string& digest, std::string bytes);
     /// Error protocol: its contents do not match DIGEST.
     Result<std::string> read_block(const std::string& digest);
 
@@ -79,12 +100,13 @@ public:
 private:
     [[nodiscard]] std::string manifest_path(std::int64_t number) const;
     [[nodiscard]] std::string block_path(const std::string& digest) const;
-    Result<std::set<std::string>> stored_blocks();
+    Status put(const std::string& path, std::string bytes);
     Result<std::string> get(const std::string& path);
     Status change(const deploy::Message& request);
 
     Session& session_;
     std::string folder_;
+    std::function<void(std::int64_t, std::int64_t)> progress_;
 };
 
 } // namespace twinsite::backup

@@ -32,6 +32,7 @@ struct LogicalVolume {
     bool invalid = false;  ///< a snapshot that has overflowed
     bool zeroing = false;  ///< thin: chunks are zeroed when they are allocated
     bool discards = false; ///< thin: a discard deallocates
+    bool read_only = false;
 
     [[nodiscard]] bool thin() const { return !pool.empty(); }
     /// Whatever has never been written reads as zeros, and continues to do so.

@@ -13,6 +13,7 @@
 namespace twinsite::deploy {
 
 using process::Message;
+using Handler = std::function<Result<Message>(const Message&)>;
 
 /// Every error begins with the machine's name.
 class Session {
@@ -23,6 +24,8 @@ public:
     /// ARGV starts the far end, which NAME stands for in messages. VERSION: of twinsite, for
     /// messages. Errors: unreachable, timeout; conflict without a common protocol version.
     static Result<Session> open(std::string name, const Words& argv, std::string_view version);
+    /// FAR_END answers every request in this process.
+    static Session over(std::string name, Handler far_end);
     Session(const Session&) = delete;
     Session& operator=(const Session&) = delete;
     Session(Session&&) = default;
@@ -42,6 +45,8 @@ public:
 
     /// Holds the lock FILE until the session has cleaned up. Error conflict after WAIT.
     Status lock(const std::string& file, Milliseconds wait);
+    /// The same, shared with other readers. With an earlier release at the far end it is exclusive.
+    Status lock_shared(const std::string& file, Milliseconds wait);
     /// ARGV is run when the session ends, however it does; the last one first. Ask before doing
     /// what it undoes. From now on the session also ends when nothing is asked for IDLE.
     Status defer(Words argv, Milliseconds idle);
@@ -62,13 +67,12 @@ private:
 
     std::string name_;
     std::unique_ptr<process::Dialogue> dialogue_;
+    std::unique_ptr<Handler> in_process_;
     int protocol_ = 1;
 };
 
 /// For all that was deferred, together.
 inline constexpr std::chrono::minutes undo_timeout{15};
-
-using Handler = std::function<Result<Message>(const Message&)>;
 
 /// The far end, on stdin and stdout, until the session ends. It leaves its process group and
 /// ignores the signals that end a command.

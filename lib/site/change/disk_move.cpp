@@ -49,6 +49,10 @@ Result<DomainDisk> choose_disk(const Topology& topology, const Xml& domain,
 }
 
 Status check_unused(const Topology& topology, const Lun& lun, const Volume& volume) {
+    if (lun.is_grant_volume(volume)) {
+        return fail(ErrorKind::conflict,
+                    volume_name(lun, volume) + " is reserved for the grant record");
+    }
     for (const Vm& vm : topology.vms) {
         if (vm.uses(lun, volume)) {
             return fail(ErrorKind::conflict,

@@ -1,0 +1,26 @@
+// When and where scheduled backups run, and the cluster's record of the last good ones. Pure.
+#pragma once
+
+#include <twinsite/site/state.hpp>
+#include <twinsite/site/topology.hpp>
+#include <twinsite/site/xml.hpp>
+
+namespace twinsite::site {
+
+/// The Unix time of each VM's last good backup, manual or scheduled.
+std::map<std::string, std::int64_t> last_backups(const Xml& cib);
+/// The <crm_config> that, merged into the CIB, records TIME for VM.
+Xml backup_record(const std::string& vm, std::int64_t time);
+/// False while another partition may be changing its own CIB: the side with more changes wins.
+bool may_record_backup(const Topology& topology, const ClusterState& state);
+
+bool is_scheduled(const Topology& topology, const Vm& vm);
+/// In seconds. An older backup is overdue.
+std::int64_t backup_age_limit(const Topology& topology);
+/// The latest scheduled time that is not after NOW. UTC_OFFSET: of the local time zone, in seconds.
+std::int64_t last_due_time(const BackupSchedule& schedule, std::int64_t now,
+                           std::int64_t utc_offset);
+/// The node that runs the schedule; "" if none can.
+std::string backup_node(const Topology& topology, const ClusterState& state);
+
+} // namespace twinsite::site
