@@ -2,6 +2,7 @@
 #include <twinsite/backup/store.hpp>
 #include <twinsite/base/file.hpp>
 #include <twinsite/base/text.hpp>
+#include <twinsite/deploy/generations.hpp>
 
 #include <fcntl.h>
 #include <fmt/format.h>
@@ -163,6 +164,8 @@ Result<Message> on_file(const Message& request) {
     } else if (verb == "put" && request.size() == 3) {
         TRY(make_store_directory(path.parent_path()));
         TRY(replace_file(path, request[2], 0600));
+    } else if (verb == "rewrite" && request.size() == 3) {
+        TRY(deploy::rewrite_with_generation(path, request[2]));
     } else if (verb == "folder") {
         TRY(make_store_directory(path));
     } else if (verb == "remove") {

@@ -77,6 +77,10 @@ bool all_begin(std::string_view text, std::string_view word) {
 
 } // namespace
 
+bool Snapshot::is_base() const {
+    return state == State::good && name.starts_with(base_prefix);
+}
+
 std::string_view to_string(Snapshot::State state) {
     if (state == Snapshot::State::good) {
         return "good";

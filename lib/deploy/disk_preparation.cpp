@@ -34,6 +34,11 @@ Preparation prepare_foreign_disk(DiskPurpose purpose, const DiskReport& disk, bo
     if (erasable) {
         return Preparation::clear_start;
     }
+    // Data without a known signature, such as an encrypted volume, is still data.
+    if (purpose == DiskPurpose::new_mirror && !disk.blank &&
+        std::ranges::count(disk.holds, "drbd") == 0) {
+        return Preparation::demand_zeros;
+    }
     return purpose == DiskPurpose::new_mirror && disk.blank && disk.size_mib <= largest_read_mib
                ? Preparation::prefer_zeros
                : Preparation::check_start;

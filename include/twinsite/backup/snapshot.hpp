@@ -26,6 +26,8 @@ struct Snapshot {
     State state = State::unfinished;
     std::string problem{}; ///< why it is unsupported: its tags have a newer format
 
+    /// Whether a backup has kept it for the next one.
+    [[nodiscard]] bool is_base() const;
     bool operator==(const Snapshot&) const = default;
 };
 std::string_view to_string(Snapshot::State state);

@@ -17,7 +17,7 @@ enum class Preparation {
     none,         ///< DRBD synchronizes it
     check_start,  ///< the same; refused if its first sectors hold data
     clear_start,  ///< the same, after its signatures have been erased
-    prefer_zeros, ///< as check_start, but read in full: zeros need no synchronization
+    prefer_zeros, ///< as demand_zeros; its samples are all zeros
     demand_zeros, ///< read in full, and refused if it holds data
     zero,
     discard,  ///< an existing thin volume

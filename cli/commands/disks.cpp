@@ -1,0 +1,217 @@
+// snapshot, clone, backup and restore, and the hidden commands that they and a disk move start.
+#include "cli/frontend/output.hpp"
+
+#include <twinsite/backup/blocks.hpp>
+#include <twinsite/operations/backups.hpp>
+#include <twinsite/operations/move_disk.hpp>
+
+#include <fmt/format.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <nlohmann/json.hpp>
+
+namespace twinsite::cli {
+
+namespace {
+
+Option subject_option(std::string& subject, bool required = true) {
+    return {"SUBJECT", &subject, "A VM or a LUN; use vm:NAME or lun:NAME if the name is ambiguous",
+            required};
+}
+
+Option bandwidth_option(std::int64_t& mib) {
+    return {.names = "--bandwidth",
+            .target = &mib,
+            .help = "Limit per second, such as 50M (default: none)",
+            .size = true,
+            .incidental = true};
+}
+
+void add_freeze_options(Command& command, operations::FreezeOptions& freeze) {
+    command.options.push_back({.names = "--freeze-timeout",
+                               .target = &freeze.timeout_s,
+                               .help = "Time allowed for a guest to freeze",
+                               .type = "SECONDS",
+                               .range = {{1, 1800}},
+                               .show_default = true,
+                               .incidental = true});
+    command.options.push_back({.names = "--no-freeze",
+                               .target = &freeze.disabled,
+                               .help = "Do not ask guest agents to freeze file systems",
+                               .incidental = true});
+}
+
+/// Prints what was found, even if STATUS says that something is missing.
+Exit print_partial(const Context& context, Json document, const std::string& text,
+                   const Status& status) {
+    if (!context.json) {
+        fmt::print("{}", text);
+    } else if (status) {
+        print_json(document, true);
+    }
+    return status ? Exit::fine
+                  : report(context, status.error(), Exit::findings, std::move(document));
+}
+
+template <typename Request>
+void add_snapshot_change(Command& command) {
+    auto& request = command.runs<Request>();
+    command.options = {subject_option(request.subject),
+                       {"NAME", &request.name, "The snapshot", true}};
+}
+
+void add_snapshot_commands(Command& snapshot) {
+    Command& create = snapshot.command("create", "Take a snapshot of all disks of a VM or LUN");
+    auto& request = create.runs<operations::CreateSnapshotRequest>({.immediate = true});
+    create.options = {subject_option(request.subject),
+                      {"NAME", &request.name, "Snapshot name (default: the date and time)"}};
+    add_freeze_options(create, request.freeze);
+
+    Command& list = snapshot.command("list", "List the snapshots on all nodes");
+    auto& subject = list.values<std::string>();
+    auto& all = list.values<bool>();
+    list.options = {subject_option(subject, false),
+                    {"--all", &all, "Include the base snapshots of incremental backups"}};
+    list.action = [&](Context& context) -> Result<Exit> {
+        const auto found = TRY(operations::list_snapshots(context.env, subject, all));
+        return print_partial(context, {{"snapshots", operations::to_json(found.snapshots)}},
+                             operations::snapshot_table(found.snapshots, context.colour) + "\n",
+                             found.complete);
+    };
+
+    add_snapshot_change<operations::RemoveSnapshotRequest>(
+        snapshot.command("remove", "Remove a snapshot"));
+    add_snapshot_change<operations::RollbackRequest>(
+        snapshot.command("rollback", "Revert the disks to a snapshot; their VMs must be stopped"));
+}
+
+void add_clone_command(Command& clone) {
+    auto& request = clone.runs<operations::CloneRequest>();
+    clone.options = {{"VM", &request.vm, "The VM to clone; it keeps running", true},
+                     {"NAME", &request.name, "The name of the copy", true},
+                     {"--to", &request.to, "LUN or LUN/VOLUME that no VM uses", true}};
+    add_freeze_options(clone, request.freeze);
+}
+
+void add_backup_command(Command& command) {
+    auto& request = command.runs<operations::BackupRequest>({.immediate = true});
+    command.options = {
+        subject_option(request.subject, false),
+        {"--to", &request.to,
+         "A directory, ssh://[USER@]HOST[:PORT]/DIRECTORY, or - for a raw image"},
+        {.names = "--keep",
+         .target = &request.keep,
+         .help = "Number of backups to keep (default: all)",
+         .range = {{1, 1 << 20}}},
+        {"--full", &request.full, "Read all data, and rewrite blocks that are already stored"},
+        {"--no-base", &request.no_base, "Keep no snapshot; the next backup reads all data"},
+        bandwidth_option(request.bandwidth_mib),
+        {.names = "--prune-only",
+         .target = &request.prune_only,
+         .help = "Apply --keep and delete unused blocks without making a backup",
+         .excludes = {"--full"}},
+        {.names = "--scheduled",
+         .target = &request.scheduled,
+         .help = "Back up the VMs that are due according to the topology",
+         .excludes = {"SUBJECT", "--to", "--keep", "--bandwidth", "--prune-only"}}};
+    add_freeze_options(command, request.freeze);
+    command.writes_data = [&] { return request.to == "-"; };
+    command.validate = [&](Context& context) -> std::string {
+        if (!request.scheduled && (request.subject.empty() || request.to.empty())) {
+            return request.subject.empty() ? "SUBJECT is required" : "--to is required";
+        }
+        if (request.to == "-" &&
+            (context.json || request.keep != 0 || ::isatty(STDOUT_FILENO) == 1)) {
+            return "--to - writes the raw image of a single disk to a pipe or file, without --keep "
+                   "and --output";
+        }
+        return "";
+    };
+}
+
+Result<Exit> print_backups(Context& context, const operations::RestoreRequest& request,
+                           const operations::BackupQuery& query) {
+    const auto found = TRY(operations::inspect_backups(context.env, request, query));
+    Json document =
+        found.backups.empty() ? Json::object() : operations::to_json(found.backups.back());
+    document["backups"] = Json::array();
+    std::string text;
+    for (const auto& each : found.backups) {
+        document["backups"].push_back(operations::to_json(each));
+        text += operations::describe_backup(each) + "\n";
+    }
+    text += query.verify && found.status ? "All blocks are intact.\n" : "";
+    return print_partial(context, std::move(document), text, found.status);
+}
+
+void add_restore_command(Command& command) {
+    auto& request = command.runs<operations::RestoreRequest>();
+    auto& query = command.values<operations::BackupQuery>();
+    command.options = {
+        subject_option(request.subject),
+        {"--from", &request.from, "Backup directory or ssh:// URL", true},
+        {.names = "--backup",
+         .target = &request.number,
+         .help = "Backup number (default: the newest)",
+         .range = {{1, std::int64_t{1} << 40}}},
+        {.names = "--to",
+         .target = &request.to,
+         .help = "An unused volume, /FILE, ./FILE or - for each disk (default: restore in place)",
+         .commas = true},
+        bandwidth_option(request.bandwidth_mib),
+        {"--list", &query.list, "Only list the backups"},
+        {.names = "--verify",
+         .target = &query.verify,
+         .help = "Only read the backup, and check its digests",
+         .excludes = {"--list"}},
+        {.names = "--skip-damaged",
+         .target = &request.skip_damaged,
+         .help = "Write zeros in place of damaged blocks and list them",
+         .needs = {"--to"},
+         .incidental = true},
+        {.names = "--config-to",
+         .target = &query.config_to,
+         .help = "Extract only the saved domain XML and topology",
+         .type = "DIRECTORY",
+         .excludes = {"--to", "--list", "--verify"}}};
+    command.validate = [&](Context& context) -> std::string {
+        if (!query.config_to.empty() && context.env.options.dry_run) {
+            return "--config-to excludes --dry-run";
+        }
+        return (query.list || query.verify) && context.env.options.yes
+                   ? "--yes excludes --list and --verify"
+                   : "";
+    };
+    command.writes_data = [&] { return std::ranges::count(request.to, "-") > 0; };
+    command.read_only = [&] { return query.list || query.verify || !query.config_to.empty(); };
+    command.action = [&](Context& context) { return print_backups(context, request, query); };
+}
+
+void add_move_helper(Command& command,
+                     Status (*work)(operations::Environment&, const std::string&)) {
+    auto& vm = command.values<std::string>();
+    command.options = {{"VM", &vm, "The VM whose disk is being moved", true}};
+    command.action = [&vm, work](Context& context) {
+        return work(context.env, vm).map([] { return Exit::fine; });
+    };
+}
+
+} // namespace
+
+void add_disk_commands(Command& root) {
+    add_snapshot_commands(
+        root.command("snapshot", "Create, list, remove or roll back to snapshots"));
+    add_clone_command(root.command("clone", "Add a VM that is a copy of another"));
+    add_backup_command(root.command("backup", "Back up a VM or LUN from its unpromoted replica"));
+    add_restore_command(root.command("restore", "List, verify or restore backups"));
+    root.command("session", "").action = [](Context&) -> Result<Exit> {
+        deploy::serve(TWINSITE_VERSION, backup::answer);
+        return Exit::fine;
+    };
+    add_move_helper(root.command("end-disk-move", ""), operations::finish_disk_move);
+    add_move_helper(root.command("stand-by-disk-move", ""), operations::stand_by_disk_move);
+    add_move_helper(root.command("record-disk-move", ""), operations::record_disk_move);
+}
+
+} // namespace twinsite::cli

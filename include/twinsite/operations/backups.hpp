@@ -1,0 +1,113 @@
+// Snapshots, clones, backups and restores. A subject is the name of a VM or a LUN; "vm:NAME" and
+// "lun:NAME" say which, also for one that is no longer in the topology.
+#pragma once
+
+#include <twinsite/backup/snapshot.hpp>
+#include <twinsite/operations/plan.hpp>
+
+namespace twinsite::operations {
+
+struct FreezeOptions {
+    bool disabled = false;
+    /// The Windows guest agent allows 60 s for the last stage of a freeze alone.
+    unsigned timeout_s = 120;
+};
+
+struct SnapshotRequest {
+    std::string subject;
+    std::string name;
+};
+
+struct CreateSnapshotRequest : SnapshotRequest {
+    FreezeOptions freeze{};
+    [[nodiscard]] static bool resumable() { return false; }
+};
+Result<Plan> plan(Environment& env, const CreateSnapshotRequest& request);
+Result<Locks> locks(Environment& env, const CreateSnapshotRequest& request);
+
+struct RemoveSnapshotRequest : SnapshotRequest {};
+Result<Plan> plan(Environment& env, const RemoveSnapshotRequest& request);
+Result<Locks> locks(Environment& env, const RemoveSnapshotRequest& request);
+
+struct RollbackRequest : SnapshotRequest {
+    /// A VM's mark records the interruption, and any restore or rollback of the VM clears it.
+    [[nodiscard]] bool resumable() const { return subject.starts_with("lun:"); }
+};
+Result<Plan> plan(Environment& env, const RollbackRequest& request);
+Result<Locks> locks(Environment& env, const RollbackRequest& request);
+
+struct SnapshotList {
+    std::vector<backup::Snapshot> snapshots;
+    Status complete; ///< an error if a storage node is unreachable
+};
+/// Of SUBJECT, or of all with "".
+Result<SnapshotList> list_snapshots(Environment& env, const std::string& subject, bool with_bases);
+Json to_json(const std::vector<backup::Snapshot>& snapshots);
+std::string snapshot_table(const std::vector<backup::Snapshot>& snapshots, bool colour = false);
+
+struct CloneRequest {
+    std::string vm;
+    std::string name;
+    std::string to; ///< a volume
+    FreezeOptions freeze{};
+};
+Result<Plan> plan(Environment& env, const CloneRequest& request);
+Result<Locks> locks(Environment& env, const CloneRequest& request);
+
+struct BackupRequest {
+    std::string subject{};
+    std::string to{};               ///< a directory, ssh://[USER@]HOST[:PORT]/DIRECTORY, or "-"
+    std::int64_t keep = 0;          ///< 0: all
+    std::int64_t bandwidth_mib = 0; ///< per second; 0: unlimited
+    bool full = false;
+    bool no_base = false;
+    bool prune_only = false;
+    bool scheduled = false; ///< every VM that is due, as the topology says
+    FreezeOptions freeze{};
+    [[nodiscard]] static bool resumable() { return false; }
+};
+Result<Plan> plan(Environment& env, const BackupRequest& request);
+Result<Locks> locks(Environment& env, const BackupRequest& request);
+
+struct RestoreRequest {
+    std::string subject;
+    std::string from;
+    std::int64_t number = 0;       ///< 0: the newest
+    std::vector<std::string> to{}; ///< a volume or file for each disk; none: in place
+    bool skip_damaged = false;
+    std::int64_t bandwidth_mib = 0;
+
+    /// Then it needs neither a topology nor a cluster.
+    [[nodiscard]] bool to_files() const;
+    /// As for a rollback. A partial file is removed.
+    [[nodiscard]] bool resumable() const {
+        return to.empty() ? subject.starts_with("lun:") : !to_files();
+    }
+};
+Result<Plan> plan(Environment& env, const RestoreRequest& request);
+Result<Locks> locks(Environment& env, const RestoreRequest& request);
+
+struct BackupSummary {
+    std::int64_t number = 0;
+    std::string cluster;
+    std::int64_t time = 0;
+    std::string consistency;
+    std::vector<std::pair<std::string, std::int64_t>> disks{}; ///< names and bytes
+};
+Json to_json(const BackupSummary& summary);
+std::string describe_backup(const BackupSummary& summary);
+
+struct BackupQuery {
+    bool list = false;
+    bool verify = false;
+    std::string config_to{}; ///< a directory for the saved files
+};
+struct BackupInspection {
+    std::vector<BackupSummary> backups{};
+    Status status{}; ///< the first problem with any of them
+};
+/// Needs only the backup directory.
+Result<BackupInspection> inspect_backups(Environment& env, const RestoreRequest& request,
+                                         const BackupQuery& query);
+
+} // namespace twinsite::operations

@@ -1,0 +1,47 @@
+// Images on their way onto volumes: a restore, a rollback or a clone.
+#pragma once
+
+#include <twinsite/backup/mirror_writer.hpp>
+#include <twinsite/backup/snapshot.hpp>
+#include <twinsite/operations/disks/space.hpp>
+#include <twinsite/operations/disks/subject.hpp>
+
+#include <vector>
+
+namespace twinsite::operations {
+
+/// The state of LUN's replica on NODE.
+Result<backup::Copy> replica_state(Session& node, const site::Lun& lun);
+
+class ImageWrites {
+public:
+    /// NODES outlives it. SOURCES: of a rollback, the snapshots that the images are read from.
+    explicit ImageWrites(NodeSessions& nodes, std::vector<backup::Snapshot> sources = {});
+
+    /// Error conflict: DISK is too small, or is not promoted anywhere.
+    Status add(const backup::Image& image, const site::DomainDisk& disk,
+               bool shares_volume = false);
+    /// For all images together. Reads them only if their full size would not fit.
+    Status check_space();
+    /// Stops before a pool is full.
+    Status write();
+
+private:
+    struct Write {
+        backup::Image image;
+        const site::Lun* lun = nullptr;
+        const site::Volume* volume = nullptr;
+        bool revokes_grants = false;
+        std::vector<ReplicaSpace> space{};
+        backup::MirrorTarget target{};
+        std::vector<backup::WriteEstimate> estimates{}; ///< for each of the target's replicas
+    };
+    [[nodiscard]] Status check_estimates() const;
+
+    Environment& env_;
+    NodeSessions& nodes_;
+    std::vector<backup::Snapshot> sources_;
+    std::vector<Write> writes_;
+};
+
+} // namespace twinsite::operations

@@ -1,0 +1,273 @@
+// A running guest's disk is copied to another volume by its qemu; switchover.hpp has the end.
+#include "lib/operations/disks/block_copy.hpp"
+#include "lib/operations/disks/storage.hpp"
+#include "lib/operations/disks/switchover.hpp"
+
+#include <twinsite/base/text.hpp>
+#include <twinsite/operations/disks/space.hpp>
+#include <twinsite/operations/edited_topology.hpp>
+#include <twinsite/operations/grants.hpp>
+#include <twinsite/operations/move_disk.hpp>
+#include <twinsite/operations/names.hpp>
+#include <twinsite/operations/prediction.hpp>
+#include <twinsite/operations/provision.hpp>
+#include <twinsite/site/marks.hpp>
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+namespace twinsite::operations {
+
+namespace {
+
+class MoveDisk : public std::enable_shared_from_this<MoveDisk> {
+public:
+    MoveDisk(Environment& env, const MoveDiskRequest& how)
+        : env_(env)
+        , how_(how)
+        , name_(how.name.substr(0, how.name.find(':')))
+        , which_(how.name.substr(std::min(name_.size() + 1, how.name.size()))) {}
+
+    Result<Locks> needed_locks() {
+        TRY(read_files());
+        return Locks{Locks::Mode::shared,
+                     {topology_lock, "vm:" + name_, "volume:" + destination()}};
+    }
+
+    Result<Plan> plan_all() {
+        TRY(read_files());
+        const site::Xml cib = TRY(env_.cluster.read());
+        if (!site::disk_move_in(name_, site::mark_of(cib, name_))) {
+            return plan_move();
+        }
+        // Which disk is current is known only once the earlier move has ended.
+        const auto self = shared_from_this();
+        Plan both;
+        both.add({.name = "complete or abort the interrupted disk move of " + name_,
+                  .run = [self] { return finish_disk_move(self->env_, self->name_); }});
+        both.add({.name = fmt::format("move disk {} to {} if necessary", how_.name, destination()),
+                  .effect = has_arrived() ? Effect::change : Effect::destructive,
+                  .run = [self]() -> Status {
+                      TRY(self->read_files());
+                      const Plan rest = TRY(self->plan_move());
+                      return run_steps(self->env_, rest);
+                  }});
+        return both;
+    }
+
+private:
+    /// Reports it, if so.
+    bool has_arrived() {
+        const auto there = site::choose_disk(topology_, domain_, destination());
+        const auto named = site::choose_disk(topology_, domain_, which_);
+        // Named by its old volume, a disk that has moved is no longer found.
+        if (there && (named ? *named == *there : find_disk(topology_, which_).has_value())) {
+            env_.reporter.note(
+                fmt::format("{} of {} is on {}.", there->device, name_, there->place));
+            return true;
+        }
+        return false;
+    }
+
+    Result<Plan> plan_move() {
+        if (has_arrived()) {
+            TRY(check_configuration_current(env_, topology_));
+            return plan_apply(env_, topology_, change_options(env_));
+        }
+        const auto disk = site::choose_disk(topology_, domain_, which_);
+        if (!disk) {
+            return disk.error().kind == ErrorKind::conflict ? fail(disk.error())
+                                                            : bad_request(disk.error());
+        }
+        const std::string to = destination();
+        const auto exists = find_disk(topology_, to);
+        if (exists || to == how_.to) {
+            const NamedDisk volume = TRY(exists);
+            TRY(site::check_unused(topology_, *volume.lun, *volume.volume));
+        }
+        const std::int64_t bytes = TRY(probe_disk(disk->device));
+        Plan steps;
+        if (exists && !topology_committed(env_)) {
+            steps.add({.name = "synchronize the configuration files",
+                       .run = [&env = env_] { return sync_files(env); }});
+        } else {
+            steps.append(TRY(plan(env_, AddVolumeRequest{to, (bytes + (1 << 20) - 1) >> 20})));
+        }
+        steps.add({.name = fmt::format("move disk {}:{} from {} to {}, {}", name_, disk->device,
+                                       disk->place, to,
+                                       exists ? "overwriting its contents" : "a new volume"),
+                   .effect = exists ? Effect::destructive : Effect::change,
+                   .run = [self = shared_from_this(), device = disk->device, to, bytes] {
+                       return self->move(device, to, bytes);
+                   }});
+        // Between the moves of a VM's disks to the other site this fails, and says what remains.
+        steps.add(
+            {.name = "update the constraints of " + name_, .run = [self = shared_from_this()] {
+                 return apply_topology(self->env_, self->topology_, change_options(self->env_));
+             }});
+        steps.summary = fmt::format("The old data remains on {} until you remove it.", disk->place);
+        return steps;
+    }
+
+    Status read_files() {
+        topology_ = TRY(load_topology(env_));
+        vm_ = TRY(find_vm(topology_, name_));
+        domain_ = TRY(read_domain(*vm_));
+        return {};
+    }
+
+    /// Of a LUN with volumes, that which is called like the VM.
+    [[nodiscard]] std::string destination() const {
+        const auto lun = std::ranges::find(topology_.luns, how_.to, &site::Lun::name);
+        if (lun == topology_.luns.end() || !lun->has_named_volumes()) {
+            return how_.to;
+        }
+        const auto disk = site::choose_disk(topology_, domain_, which_);
+        const bool several = disk && site::domain_disks(topology_, domain_).size() > 1;
+        return fmt::format("{}/{}{}", how_.to, name_, several ? "-" + disk->device : "");
+    }
+
+    /// qemu copies only between disks of exactly one size.
+    Result<std::int64_t> slice_for(const NamedDisk& to, std::int64_t bytes) {
+        const auto live = TRY(read_cluster(env_));
+        const std::string promoted = TRY(promoted_on(live.state, *to.lun));
+        Session node = TRY(env_.remote.open_session(promoted));
+        const std::int64_t room = TRY(size_of(node, *to.volume));
+        TRY(check_fits(to, room, bytes));
+        return room == bytes ? 0 : bytes;
+    }
+
+    [[nodiscard]] Result<std::string> find_host() const {
+        const auto live = TRY(read_cluster(env_));
+        TRY(check_unmarked(live.cib, name_));
+        std::string node = TRY(host_of(live.state, name_));
+        if (node.empty()) {
+            return fail(ErrorKind::conflict,
+                        name_ + " is stopped: only a running guest's disk can be moved");
+        }
+        return node;
+    }
+
+    /// Its bytes. Error: it is in no state to be copied.
+    Result<std::int64_t> probe_disk(const std::string& device) const {
+        const std::string node = TRY(find_host());
+        Session host = TRY(env_.remote.open_session(node));
+        TRY(check_runs_as_configured(host, topology_, domain_));
+        return copyable_bytes(host, domain_, device);
+    }
+
+    Status move(const std::string& device, const std::string& destination, std::int64_t bytes) {
+        TRY(read_files());
+        const NamedDisk to = TRY(find_unused(env_, topology_, destination));
+        auto plan =
+            TRY(site::plan_disk_move(topology_, *vm_, domain_, device, *to.lun, *to.volume));
+        if (plan.home != vm_->home) { // it may not fit there
+            const auto edit = [&](const std::string& text) {
+                return with_moved_disk(text, *vm_, plan);
+            };
+            TRY(edit_topology(env_, edit).map([](const EditedTopology&) {}));
+        }
+        plan.slice = TRY(slice_for(to, bytes));
+        const site::DomainDisk from = TRY(site::choose_disk(topology_, domain_, device));
+        BlockCopy copy(env_, domain_, from, to, bytes);
+        TRY(copy.prepare());
+        plan.host = TRY(find_host());
+        // It outlives this process, should that be killed.
+        Session guard = TRY(env_.remote.open_session(env_.node));
+        std::optional<Session> standby;
+        Status moved = copy_and_switch(plan, to, copy, guard, standby);
+        if (!moved) {
+            const auto ended = end_failed_move(plan);
+            const std::string outcome = ended ? *ended : ended.error().message;
+            if (find_host().value_or(plan.host) != plan.host) {
+                moved.error().message =
+                    fmt::format("{} has left {} in the meantime", name_, plan.host);
+            }
+            if (!moved.error().message.ends_with(outcome)) {
+                moved.error().message += "; " + outcome;
+            }
+        }
+        // At worst they find nothing to do.
+        static_cast<void>(guard.commit());
+        static_cast<void>(standby && standby->commit());
+        return moved;
+    }
+
+    /// Says which disk counts, also when the guard or the node that stands by was first to end it.
+    Result<std::string> end_failed_move(const site::DiskMove& plan) {
+        std::string outcome = TRY(end_disk_move(env_, topology_, *vm_));
+        if (!outcome.empty()) {
+            return outcome;
+        }
+        TRY(read_files()); // a mark goes only after every node has written them
+        return outcome_of(plan, site::choose_disk(topology_, domain_, plan.to).has_value());
+    }
+
+    Status copy_and_switch(const site::DiskMove& plan, const NamedDisk& to, BlockCopy& copy,
+                           Session& guard, std::optional<Session>& standby) {
+        const std::string& device = plan.device;
+        site::Xml disk =
+            site::moved_disk(*site::disk_called(domain_, device), plan, *to.lun, *to.volume);
+        Session host = TRY(session_for_move(env_, plan.host, name_));
+        const std::string initiator =
+            TRY(grant_writer(env_, *to.lun, *to.volume, domain_.child("name")->text));
+        if (!initiator.empty()) {
+            disk.ensure("source").ensure("initiator").ensure("iqn").set("name", initiator);
+        }
+        TRY(guard.defer({own_program(), "end-disk-move", "--", name_}, longest_silence_in_move));
+        TRY(set_mark(host, name_, site::to_mark(plan)));
+        env_.reporter.activity(plan.host, fmt::format("copy {} to {}", device, plan.to));
+        TRY(copy.run(host, disk, guard));
+        if (auto second = stand_by(plan.host)) { // a move can do without
+            standby.emplace(*std::move(second));
+        }
+        Switchover switchover(env_, topology_, host, domain_, plan);
+        TRY(switchover.begin());
+        const std::string outcome = TRY(switchover.end());
+        TRY(read_files());
+        if (!site::choose_disk(topology_, domain_, plan.to)) {
+            return fail(ErrorKind::conflict, "the guest stopped during the switchover; " + outcome);
+        }
+        env_.reporter.note(outcome + ".");
+        return {};
+    }
+
+    /// Another node, that ends the switch should this one die. Best the guest's HOST: it needs no
+    /// ssh to give a move up.
+    Result<Session> stand_by(const std::string& host) const {
+        const auto live = TRY(read_cluster(env_));
+        const auto other = std::ranges::find_if(topology_.nodes, [&](const site::Node& node) {
+            const site::NodeState* state = live.state.node(node.name);
+            return node.name != host && node.compute && state != nullptr && state->online;
+        });
+        const bool beside = host == env_.node && other != topology_.nodes.end();
+        Session session = TRY(env_.remote.open_session(beside ? other->name : host));
+        TRY(session.defer({"twinsite", "stand-by-disk-move", "--", name_}, head_start));
+        return session;
+    }
+
+    Environment& env_;
+    MoveDiskRequest how_;
+    std::string name_;
+    std::string which_;
+    site::Topology topology_;
+    const site::Vm* vm_ = nullptr;
+    site::Xml domain_;
+};
+
+} // namespace
+
+Result<Locks> locks(Environment& env, const MoveDiskRequest& request) {
+    return MoveDisk(env, request).needed_locks();
+}
+
+Result<Plan> plan(Environment& env, const MoveDiskRequest& request) {
+    if (env.options.yes && env.topology_file != env.path(default_topology_file)) {
+        return bad_request("--topology cannot be used, because this command changes the topology "
+                           "file on every node");
+    }
+    return std::make_shared<MoveDisk>(env, request)->plan_all();
+}
+
+} // namespace twinsite::operations

@@ -1,0 +1,180 @@
+#include <twinsite/backup/snapshot.hpp>
+#include <twinsite/base/text.hpp>
+#include <twinsite/config/topology_file.hpp>
+#include <twinsite/deploy/node_files.hpp>
+#include <twinsite/operations/disks/space.hpp>
+#include <twinsite/operations/disks/unused.hpp>
+#include <twinsite/site/disk_move.hpp>
+#include <twinsite/site/ids.hpp>
+#include <twinsite/site/marks.hpp>
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+namespace twinsite::operations {
+
+namespace {
+
+/// Guests outlive libvirtd, and so do their status files.
+Result<std::vector<std::string>> active_domain_names(Session& host) {
+    const auto names = host.run({"virsh", "list", "--name"});
+    if (names) {
+        return split(*names, "\n");
+    }
+    const auto files = host.ask({"list", "/run/libvirt/qemu"});
+    const auto is_status = [](const std::string& file) { return file.ends_with(".xml"); };
+    if (files ? std::ranges::none_of(*files, is_status)
+              : files.error().kind == ErrorKind::not_found) {
+        return std::vector<std::string>();
+    }
+    return fail(names.error().in("cannot determine which guests are running"));
+}
+
+Status check_no_domain_uses(Session& host, const site::Topology& topology, const Subject& subject) {
+    const auto names = TRY(active_domain_names(host));
+    for (const std::string& name : names) {
+        const auto domain =
+            host.run({"virsh", "dumpxml", "--domain", name}).and_then(cluster::parse_xml);
+        if (!domain) {
+            if (std::ranges::count(TRY(active_domain_names(host)), name) == 0) {
+                continue;
+            }
+            return fail(domain.error());
+        }
+        // The cluster reports the subject's VMs as stopped; only a domain ID contradicts that.
+        if (!domain->has("id") && std::ranges::any_of(subject.users, [&](const auto& user) {
+                return user.domain.child("name")->text == name;
+            })) {
+            continue;
+        }
+        for (const site::DomainDisk& disk : site::domain_disks(topology, *domain)) {
+            if (std::ranges::any_of(subject.disks, [&](auto& own) { return own.overlaps(disk); })) {
+                return fail(ErrorKind::conflict,
+                            fmt::format("{} is in use by domain {}, which is running on {}",
+                                        disk.place, printable(name), host.name()));
+            }
+        }
+    }
+    return {};
+}
+
+/// The local topology may be the outdated one, and a stopped VM is invisible to libvirt.
+Status check_unassigned_on(Session& node, const Subject& subject) {
+    const auto text = node.ask({"get", deploy::topology_file});
+    if (!text) {
+        return text.error().kind == ErrorKind::not_found ? Status() : fail(text.error());
+    }
+    const auto loaded = config::parse_topology(join(*text, ""));
+    if (!loaded || !loaded->topology) {
+        return fail(
+            ErrorKind::conflict,
+            fmt::format("the topology on {} is invalid; run \"twinsite sync\" first", node.name()));
+    }
+    const site::Topology& theirs = *loaded->topology;
+    for (const site::DomainDisk& disk : subject.disks) {
+        const auto same = find_disk(theirs, disk.place);
+        for (const site::Vm& vm : theirs.vms) {
+            if (same && vm.uses(*same->lun, *same->volume)) {
+                return fail(ErrorKind::conflict,
+                            fmt::format("{} belongs to {} according to the topology on {}; run "
+                                        "\"twinsite sync\" on the node with the current topology",
+                                        disk.place, vm.name, node.name()));
+            }
+        }
+    }
+    return {};
+}
+
+Status check_idle_everywhere(NodeSessions& nodes, const site::Topology& topology,
+                             const site::Xml& cib, const Subject& subject) {
+    for (const site::Vm& vm : topology.vms) {
+        const auto move = site::disk_move_in(vm.name, site::mark_of(cib, vm.name));
+        if (move && std::ranges::count(subject.disks, move->to, &site::DomainDisk::place) > 0) {
+            TRY(check_unmarked(cib, vm.name));
+        }
+    }
+    for (const site::Node& node : topology.nodes) {
+        Session* there = TRY(nodes.unless_down(node.name).map_error(
+            [](const Error& error) { return error.in("cannot verify that the disk is unused"); }));
+        if (there != nullptr && node.compute) {
+            TRY(check_no_domain_uses(*there, topology, subject));
+        }
+        if (there != nullptr && subject.users.empty() && node.name != nodes.env().node) {
+            TRY(check_unassigned_on(*there, subject));
+        }
+    }
+    return {};
+}
+
+Status check_owned_on(Session& node, const std::string& disk) {
+    const deploy::Lvm lvm = TRY(lvm_on(node));
+    const deploy::LogicalVolume* volume = lvm.find(disk);
+    if (volume == nullptr || volume->tags.contains(deploy::new_volume_tag)) {
+        return {};
+    }
+    for (const deploy::LogicalVolume& snapshot : lvm.thick_snapshots_of(disk)) {
+        if (!backup::is_own_snapshot(snapshot)) {
+            return fail(ErrorKind::conflict,
+                        fmt::format("deleting {} on {} would also delete snapshot {}, which "
+                                    "belongs to another tool or a newer release; remove it first",
+                                    disk, node.name(), snapshot.path));
+        }
+    }
+    const std::string types = TRY(node.run({"wipefs", "--no-act", "--output", "TYPE", disk}));
+    if (types.find("drbd") == std::string::npos) {
+        return fail(ErrorKind::conflict,
+                    fmt::format("{} on {} has no DRBD metadata and may hold other data; omit "
+                                "--delete-data and remove it manually",
+                                disk, node.name()));
+    }
+    return {};
+}
+
+} // namespace
+
+Status prove_unused(Environment& env, const site::Topology& topology,
+                    const std::vector<NamedDisk>& disks) {
+    Subject subject;
+    for (const NamedDisk& disk : disks) {
+        TRY(site::check_unused(topology, *disk.lun, *disk.volume));
+        subject.disks.push_back(
+            {{}, site::volume_name(*disk.lun, *disk.volume), disk.lun, disk.volume});
+    }
+    NodeSessions nodes(env);
+    return prove_stopped(nodes, topology, subject);
+}
+
+Status prove_stopped(NodeSessions& nodes, const site::Topology& topology, const Subject& subject) {
+    const auto live = TRY(read_cluster(nodes.env()));
+    for (const Subject::User& user : subject.users) {
+        const std::string& name = user.vm->name;
+        if (subject.is_vm() && subject.key != "vm:" + name) {
+            return fail(ErrorKind::conflict,
+                        fmt::format("{} uses the same disk and would also lose its data", name));
+        }
+        if (site::disk_move_in(name, site::mark_of(live.cib, name))) {
+            return check_unmarked(live.cib, name);
+        }
+        if (const std::string host = TRY(host_of(live.state, name)); !host.empty()) {
+            return fail(
+                ErrorKind::conflict,
+                fmt::format("{} runs on {}: stop it first (\"pcs resource disable {} --wait\")",
+                            name, host, site::vm_id(name)));
+        }
+    }
+    return check_idle_everywhere(nodes, topology, live.cib, subject);
+}
+
+Status prove_ours(Environment& env, const std::vector<NamedDisk>& disks) {
+    NodeSessions nodes(env);
+    for (const NamedDisk& disk : disks) {
+        for (const site::Replica& replica : disk.volume->replicas) {
+            Session* node = TRY(nodes.open(replica.node));
+            TRY(check_owned_on(*node, replica.disk));
+        }
+    }
+    return {};
+}
+
+} // namespace twinsite::operations
