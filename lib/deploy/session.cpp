@@ -160,13 +160,19 @@ void serve(std::string_view version, const Handler& other_requests) {
     Server(version, other_requests).run();
 }
 
-std::vector<std::string> over_ssh(const std::string& host, const std::string& verb,
-                                  const std::vector<std::string>& options) {
+std::vector<std::string> ssh_to(const std::string& host, const std::vector<std::string>& options) {
     std::vector<std::string> argv{
         "ssh", "-o", "BatchMode=yes", "-o", "ConnectTimeout=10", "-o", "ServerAliveInterval=5"};
     argv.insert(argv.end(), options.begin(), options.end());
+    argv.insert(argv.end(), {"--", host});
+    return argv;
+}
+
+std::vector<std::string> over_ssh(const std::string& host, const std::string& verb,
+                                  const std::vector<std::string>& options) {
+    auto argv = ssh_to(host, options);
     // The far shell sees two words that never change; everything else goes through stdin.
-    argv.insert(argv.end(), {"--", host, "twinsite", verb});
+    argv.insert(argv.end(), {"twinsite", verb});
     return argv;
 }
 

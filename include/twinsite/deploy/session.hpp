@@ -78,6 +78,9 @@ inline constexpr std::chrono::minutes undo_timeout{15};
 /// ignores the signals that end a command.
 void serve(std::string_view version, const Handler& other_requests);
 
+/// ssh up to and including HOST. The remote shell interprets whatever is appended.
+std::vector<std::string> ssh_to(const std::string& host,
+                                const std::vector<std::string>& options = {});
 /// The command that runs `twinsite VERB` on HOST without a password. OPTIONS: more of ssh's.
 std::vector<std::string> over_ssh(const std::string& host, const std::string& verb,
                                   const std::vector<std::string>& options = {"-l", "root"});

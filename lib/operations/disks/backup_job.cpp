@@ -232,9 +232,7 @@ Result<BackupLocation> BackupLocation::parse(const std::string& text) {
 }
 
 Result<Session> BackupLocation::open(Environment& env) const {
-    return host.empty() ? env.remote.open_session(env.node)
-                        : Session::open(host.substr(ssh_scheme.size()),
-                                        deploy::over_ssh(host, "session", {}), TWINSITE_VERSION);
+    return env.remote.open_session(host.empty() ? env.node : host);
 }
 
 std::string BackupLocation::directory_of(std::string key) const {

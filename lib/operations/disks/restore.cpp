@@ -228,15 +228,12 @@ Result<Plan> plan(Environment& env, const RestoreRequest& request) {
         TRY(work->storage.fill(request.to, work->images, false));
     } else {
         const Subject subject = TRY(find_subject(work->topology, request.subject));
-        TRY(work->storage.overwrite(subject, work->images, ""));
+        TRY(work->storage.overwrite(subject, work->images, false));
         steps.add({.node = env.node,
                    .name = "verify the backup before anything is overwritten",
                    .effect = Effect::none,
                    .run = [work] { return work->store.verify(work->manifest); }});
-        const auto command =
-            fmt::format("restore {} --from {}{}", request.subject, request.from,
-                        request.number == 0 ? "" : fmt::format(" --backup {}", request.number));
-        write.run = [=] { return work->storage.overwrite(subject, work->images, command); };
+        write.run = [=] { return work->storage.overwrite(subject, work->images, true); };
     }
     steps.add(std::move(write));
     return steps;

@@ -152,12 +152,11 @@ Result<Plan> plan(Environment& env, const RollbackRequest& request) {
     const Snapshots found = TRY(find_snapshot(work->storage, subject.key, request.name));
     TRY(backup::check_rollback(found));
     const Images images = TRY(work->storage.images(subject, found));
-    TRY(work->storage.overwrite(subject, images, "", found));
+    TRY(work->storage.overwrite(subject, images, false, found));
     const std::string then = local_time(found.front().time);
-    const auto command = fmt::format("snapshot rollback {} {}", request.subject, request.name);
     return Plan{{{.name = fmt::format("discard all changes to {} since {}", request.subject, then),
                   .effect = Effect::destructive,
-                  .run = [=] { return work->storage.overwrite(subject, images, command, found); }}},
+                  .run = [=] { return work->storage.overwrite(subject, images, true, found); }}},
                 fmt::format("Rolled {} back to its state at {}.", request.subject, then)};
 }
 

@@ -280,7 +280,7 @@ Result<Images> Storage::images(const Subject& subject, const Snapshots& snapshot
     return all;
 }
 
-Status Storage::overwrite(const Subject& subject, const Images& images, const std::string& command,
+Status Storage::overwrite(const Subject& subject, const Images& images, bool yes,
                           const Snapshots& sources) {
     ImageWrites writes(nodes_, sources);
     for (const backup::Image& image : images) {
@@ -296,7 +296,7 @@ Status Storage::overwrite(const Subject& subject, const Images& images, const st
         TRY(writes.add(image, *disk, disk->bytes > 0 && users > 1));
     }
     TRY(prove_stopped(nodes_, topology_, subject));
-    if (command.empty()) {
+    if (!yes) {
         return {};
     }
     TRY(writes.check_space());
@@ -304,7 +304,7 @@ Status Storage::overwrite(const Subject& subject, const Images& images, const st
     Session* here = TRY(nodes_.open(env_.node));
     for (const Subject::User& user : subject.users) {
         TRY(set_mark(*here, user.vm->name,
-                     {{site::finish_with, "twinsite " + command + " --yes"},
+                     {{site::finish_with, "twinsite " + env_.checkpoint.command},
                       {vm_attribute::start_refused, "its disks are only partly restored"}}));
     }
     TRY(prove_stopped(nodes_, topology_,
@@ -333,8 +333,10 @@ Status Storage::fill(const std::vector<std::string>& volumes, const Images& imag
     if (!yes) {
         return {};
     }
+    env_.step_had_no_effect = true;
     TRY(writes.check_space());
     TRY(prove_unused(env_, topology_, disks)); // calculating the space may have taken hours
+    env_.step_had_no_effect = false;
     return writes.write();
 }
 

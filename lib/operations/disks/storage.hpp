@@ -53,9 +53,9 @@ public:
     Result<Images> images(const Subject& subject, const Snapshots& snapshots);
 
     /// Overwrites the disks of SUBJECT, whose VMs have to be stopped. Once it has begun, they do
-    /// not start until it has been done to its end. COMMAND repeats the operation; with "" it is
-    /// only checked. SOURCES: of a rollback, the snapshots behind IMAGES.
-    Status overwrite(const Subject& subject, const Images& images, const std::string& command,
+    /// not start until it has been done to its end. Without YES it is only checked. SOURCES: of a
+    /// rollback, the snapshots behind IMAGES.
+    Status overwrite(const Subject& subject, const Images& images, bool yes,
                      const Snapshots& sources = {});
     /// The same for VOLUMES, one for each image, that no VM uses.
     Status fill(const std::vector<std::string>& volumes, const Images& images, bool yes);
