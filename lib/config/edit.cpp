@@ -5,6 +5,7 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <map>
 #include <optional>
 
 namespace twinsite::config {
@@ -94,7 +95,7 @@ private:
     std::size_t at_ = 0;
 
     Range whole() {
-        at_ = 0;
+        at_ = text_.starts_with("\xef\xbb\xbf") ? 3 : 0; // a byte order mark
         skip_blanks();
         return {at_, text_.size()};
     }
@@ -263,6 +264,39 @@ Result<std::string> remove_member(std::string_view text, Path path) {
     }
     const std::string rest = replaced(text, gone, "");
     return last && !first ? replaced(rest, {opener, opener + 1}, "") : rest;
+}
+
+Result<std::string> edit_members(std::string_view text, const std::vector<MemberEdit>& edits) {
+    std::map<std::string_view, std::vector<MemberEdit>> nested;
+    for (const MemberEdit& edit : edits) {
+        if (edit.path.size() > 1) {
+            nested[edit.path.front()].push_back(
+                {{edit.path.begin() + 1, edit.path.end()}, edit.json});
+        }
+    }
+    Scanner scanner(text);
+    std::string result;
+    std::size_t copied = 0;
+    for (const auto& [key, value] : scanner.members(scanner.find({}).value_or(Range()))) {
+        if (const auto inner = nested.extract(text.substr(key.from + 1, key.to - key.from - 2))) {
+            result += text.substr(copied, value.from - copied);
+            result +=
+                TRY(edit_members(text.substr(value.from, value.to - value.from), inner.mapped()));
+            copied = value.to;
+        }
+    }
+    if (!nested.empty()) {
+        return fail(nothing_at({&nested.begin()->first, 1}));
+    }
+    result += text.substr(copied);
+    for (const MemberEdit& edit : edits) {
+        if (const std::vector<std::string_view> path(edit.path.begin(), edit.path.end());
+            path.size() == 1) {
+            result = edit.json.empty() ? remove_member(result, path).value_or(result)
+                                       : TRY(set_member(result, path, edit.json));
+        }
+    }
+    return result;
 }
 
 } // namespace twinsite::config

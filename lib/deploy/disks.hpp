@@ -1,6 +1,7 @@
 // Which backing devices a copy has.
 #pragma once
 
+#include <twinsite/base/canonical.hpp>
 #include <twinsite/deploy/preflight.hpp>
 #include <twinsite/site/topology.hpp>
 
@@ -37,7 +38,8 @@ inline std::string volume_in_pool(const site::Topology& topology, std::string_vi
         return {};
     }
     const std::string folder = "/dev/" + known->pool.substr(0, known->pool.find('/')) + "/";
-    return device.starts_with(folder) ? std::string(device.substr(folder.size())) : std::string();
+    const std::string path = canonical_device(device);
+    return path.starts_with(folder) ? path.substr(folder.size()) : std::string();
 }
 
 inline bool can_create(const site::Topology& topology, const site::Volume& volume,

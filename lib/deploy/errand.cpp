@@ -232,7 +232,8 @@ NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(LibvirtReport, credentials, host_name, host_u
                                    host_uuid_configured, socket_state, socket_unit_file)
 // A question that an older caller does not know is not asked.
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(Questions, disks, mirrors, addresses, files,
-                                                watchdog, hypervisors, inventory, pools, libvirt)
+                                                watchdog, hypervisors, inventory, pools, libvirt,
+                                                only_files)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(DiskReport, device, size_mib, holds, blank, missing, error)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(MirrorReport, name, copy, promoted, error)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(FileState, digest, modified_ms)

@@ -12,7 +12,7 @@ namespace twinsite::deploy {
 
 namespace {
 
-/// A mirror needs a volume before the first VM has one.
+/// It holds the grant record.
 constexpr std::int64_t reserved_volume_mib = 16;
 /// Less than this is the remainder of a volume group that the operating system fills.
 constexpr std::int64_t smallest_pool_mib = 64;
@@ -194,6 +194,7 @@ Status complete_luns(site::Topology& topology, const Reports& reports) {
                         .size_mib = reserved_volume_mib,
                         .device = fmt::format("/dev/drbd{}", index),
                         .replicas = {}}};
+        lun.target.grant_volume = lun.volumes.front().name;
         lun.mirror.port = first_mirror_port + index++;
         lun.mirror.secret_file = mirror_secret_file;
         // The prefix of the names that LIO's own tools generate.

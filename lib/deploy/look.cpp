@@ -7,6 +7,7 @@
 #include <twinsite/base/file.hpp>
 #include <twinsite/base/handle.hpp>
 #include <twinsite/base/text.hpp>
+#include <twinsite/base/tool_commands.hpp>
 #include <twinsite/deploy/generations.hpp>
 #include <twinsite/deploy/new_host.hpp>
 #include <twinsite/deploy/node_files.hpp>
@@ -210,7 +211,7 @@ bool says_not_configured(const std::string& text) {
 /// 8.4 says it of each volume, a line each: "Primary/Secondary".
 Promoted promotion_of(const std::string& name, process::CommandRunner& runner, const Clock& clock) {
     const auto said =
-        runner.run({.argv = {"drbdadm", "role", name}, .input = {}, .environment = {}},
+        runner.run({.argv = drbdadm::command({"role", name}), .input = {}, .environment = {}},
                    Deadline::after(clock, storage_timeout));
     const auto roles = said && said->ok() ? lines(said->out) : std::vector<std::string_view>();
     const auto primary = std::count_if(roles.begin(), roles.end(), [](std::string_view role) {
@@ -300,6 +301,10 @@ std::map<std::string, std::string> look_for_programs(process::CommandRunner& run
 
 NodeReport look(const Questions& questions, process::CommandRunner& runner, Clock& clock) {
     NodeReport report;
+    compare_files(questions.files, report);
+    if (questions.only_files) {
+        return report;
+    }
     utsname system{};
     report.name = ::uname(&system) == 0 ? system.nodename : "";
     const auto said = split(value_in("/etc/os-release", "PRETTY_NAME="), "\"");
@@ -322,7 +327,6 @@ NodeReport look(const Questions& questions, process::CommandRunner& runner, Cloc
         report.reach.push_back(look_for(address, runner, clock));
     }
     report.migration_error = try_hypervisors(questions.hypervisors, runner, clock);
-    compare_files(questions.files, report);
     if (questions.inventory) {
         report.inventory = take_inventory(questions.pools, runner, clock);
     }
@@ -359,7 +363,7 @@ MirrorReport look_at_mirror(const std::string& name, process::CommandRunner& run
     constexpr std::string_view just_created = "0000000000000004:0000000000000000:";
     MirrorReport report{.name = name};
     const auto said =
-        runner.run({.argv = {"drbdadm", "get-gi", name}, .input = {}, .environment = {}},
+        runner.run({.argv = drbdadm::command({"get-gi", name}), .input = {}, .environment = {}},
                    Deadline::after(clock, storage_timeout));
     if (!said) {
         report.copy =

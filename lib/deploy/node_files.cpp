@@ -27,7 +27,9 @@ std::set<std::string> secrets_of(const site::Topology& topology, const site::Nod
         }
     }
     const site::Arbitration& arbitration = topology.arbitration;
-    files.insert({arbitration.ca_file, arbitration.certificate_file, arbitration.key_file});
+    if (arbitration.host.empty()) { // otherwise each node has its own
+        files.insert({arbitration.ca_file, arbitration.certificate_file, arbitration.key_file});
+    }
     files.erase("");
     return files;
 }

@@ -1,5 +1,6 @@
 #include "lib/deploy/disks.hpp"
 
+#include <twinsite/base/tool_commands.hpp>
 #include <twinsite/deploy/lvm.hpp>
 #include <twinsite/deploy/plan.hpp>
 #include <twinsite/site/render.hpp>
@@ -62,8 +63,8 @@ bool is_blank(const NodeReport& report, const Lun& lun, const std::string& node)
     });
 }
 
-Step drbdadm(const std::string& node, std::string what, std::vector<std::string> words) {
-    words.insert(words.begin(), "drbdadm");
+Step drbd_step(const std::string& node, std::string what, std::vector<std::string> words) {
+    words = drbdadm::command(std::move(words));
     return {
         node, std::move(what), {.argv = std::move(words), .input = {}, .timeout = drbd_timeout}};
 }
@@ -86,28 +87,28 @@ void begin_first_generation(const Lun& lun, const std::vector<std::string>& node
     const std::string& home = nodes.back();
     for (const std::string& node : nodes) {
         // "up" fails where an interrupted run has brought it up.
-        steps.push_back(drbdadm(node, "connect " + lun.name, {"adjust", lun.name}));
+        steps.push_back(drbd_step(node, "connect " + lun.name, {"adjust", lun.name}));
     }
-    steps.push_back(drbdadm(home, fmt::format("wait for the other copy of {}", lun.name),
-                            {"wait-connect", lun.name}));
+    steps.push_back(drbd_step(home, fmt::format("wait for the other copy of {}", lun.name),
+                              {"wait-connect", lun.name}));
     if (blank) {
         // In one step: a mirror of which one volume has a generation is not new to the next run.
         std::vector<std::string> words{"new-current-uuid", "--clear-bitmap"};
         for (const site::Volume& volume : lun.volumes) {
             words.push_back(fmt::format("{}/{}", lun.name, lun.drbd_volume(volume)));
         }
-        steps.push_back(drbdadm(home,
-                                fmt::format("skip the initial synchronization of {}", lun.name),
-                                std::move(words)));
+        steps.push_back(drbd_step(home,
+                                  fmt::format("skip the initial synchronization of {}", lun.name),
+                                  std::move(words)));
     } else {
-        steps.push_back(drbdadm(home, fmt::format("make this copy of {} the source", lun.name),
-                                {"primary", "--force", lun.name}));
-        steps.push_back(drbdadm(home, "demote " + lun.name, {"secondary", lun.name}));
+        steps.push_back(drbd_step(home, fmt::format("make this copy of {} the source", lun.name),
+                                  {"primary", "--force", lun.name}));
+        steps.push_back(drbd_step(home, "demote " + lun.name, {"secondary", lun.name}));
     }
     for (const std::string& node : nodes) {
-        steps.push_back(drbdadm(node,
-                                fmt::format("stop mirror {} until Pacemaker starts it", lun.name),
-                                {"down", lun.name}));
+        steps.push_back(drbd_step(node,
+                                  fmt::format("stop mirror {} until Pacemaker starts it", lun.name),
+                                  {"down", lun.name}));
     }
 }
 
@@ -120,7 +121,7 @@ Step make_metadata(const Lun& lun, const std::string& node, const std::set<std::
     if (forced) {
         words.insert(words.begin() + 1, "--force");
     }
-    return drbdadm(node, "make the metadata of " + lun.name, std::move(words));
+    return drbd_step(node, "make the metadata of " + lun.name, std::move(words));
 }
 
 /// VOLUME's size for guests, and room for DRBD's metadata behind them.
@@ -299,8 +300,8 @@ Result<std::vector<Step>> growth_steps(const Topology& topology, const Reports& 
                           .input = {},
                           .timeout = service_timeout}});
     }
-    steps.push_back(drbdadm(volume.replicas.front().node, "resize the mirror",
-                            {"resize", fmt::format("{}/{}", lun.name, lun.drbd_volume(volume))}));
+    steps.push_back(drbd_step(volume.replicas.front().node, "resize the mirror",
+                              {"resize", fmt::format("{}/{}", lun.name, lun.drbd_volume(volume))}));
     return steps;
 }
 

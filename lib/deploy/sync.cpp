@@ -1,6 +1,7 @@
 #include "lib/deploy/corosync_settings.hpp"
 
 #include <twinsite/base/text.hpp>
+#include <twinsite/base/tool_commands.hpp>
 #include <twinsite/deploy/sync.hpp>
 
 #include <fmt/format.h>
@@ -21,7 +22,7 @@ constexpr std::string_view drbd_ending = ".res";
 Step ask_for_differences(const std::string& node) {
     return {.node = node,
             .what = "compare DRBD with its files",
-            .program = {.argv = {"drbdadm", "--dry-run", "adjust", "all"}, .input = {}}};
+            .program = {.argv = drbdadm::command({"--dry-run", "adjust", "all"}), .input = {}}};
 }
 
 std::vector<Rehearsal>
@@ -40,8 +41,8 @@ rehearsals(const NodeReport& report, const std::string& node, bool all,
         rehearsals.push_back(
             {{.node = node,
               .what = "preview the changes to " + mirror.name,
-              .program = {.argv = {"drbdadm", "--config-file", file, "--dry-run", "adjust",
-                                   mirror.name},
+              .program = {.argv = drbdadm::command(
+                              {"--config-file", file, "--dry-run", "adjust", mirror.name}),
                           .input = {}},
               .files = {{.path = file,
                          .content =
@@ -93,7 +94,7 @@ Status judge_rehearsal(const Rehearsal& rehearsal, const process::Output& output
     if (changes) {
         steps.push_back({.node = node,
                          .what = "apply the new DRBD options of " + name,
-                         .program = {.argv = {"drbdadm", "adjust", name}, .input = {}}});
+                         .program = {.argv = drbdadm::command({"adjust", name}), .input = {}}});
     }
     return {};
 }

@@ -55,8 +55,16 @@ Result<std::string> set_string(std::string_view text, std::span<const std::strin
 Result<std::string> set_member(std::string_view text, std::span<const std::string_view> path,
                                std::string_view json);
 
-/// TEXT without the member at PATH, and without comments between it and the next. Errors:
+/// TEXT without the member at PATH, and the comments beside and directly above it. Errors:
 /// not_found.
 Result<std::string> remove_member(std::string_view text, std::span<const std::string_view> path);
+
+struct MemberEdit {
+    std::vector<std::string> path;
+    std::string json; ///< "": remove the member if it exists
+};
+/// Makes many such edits without scanning the whole text for each. No path may be a prefix of
+/// another. Error not_found: the object that should hold a member does not exist.
+Result<std::string> edit_members(std::string_view text, const std::vector<MemberEdit>& edits);
 
 } // namespace twinsite::config

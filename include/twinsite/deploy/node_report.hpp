@@ -47,6 +47,7 @@ struct Questions {
     bool inventory = false;
     bool pools = false; ///< as part of the inventory
     bool libvirt = false;
+    bool only_files = false; ///< skip the probes that are otherwise always made
     bool operator==(const Questions&) const = default;
 };
 

@@ -20,6 +20,8 @@ public:
     /// Reads and renders what each node needs. Errors: this host is not a cluster member, or lacks
     /// a file.
     Status collect_files(const PendingFiles& pending = {});
+    /// The same for the topology file alone.
+    Status collect_topology();
 
     /// All compare the files. `files` adds the certificates, `storage` the disks and mirrors, and
     /// `everything` both, the inventory, and the connections to the other nodes.
@@ -49,7 +51,7 @@ public:
     [[nodiscard]] const site::Topology& topology() const { return topology_; }
 
 private:
-    Status find_new_secrets();
+    [[nodiscard]] Status check_new_secrets() const;
     [[nodiscard]] Status check_keys() const;
 
     Environment& env_;

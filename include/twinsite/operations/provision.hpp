@@ -8,6 +8,8 @@
 namespace twinsite::operations {
 
 struct InitRequest : deploy::InitRequest {
+    std::string witness{}; ///< a host for etcd
+
     [[nodiscard]] static bool resumable() { return false; }
 };
 Result<Plan> plan(Environment& env, const InitRequest& request);
@@ -25,6 +27,8 @@ struct SyncRequest {
 Result<Plan> plan(Environment& env, const SyncRequest& request);
 /// Synchronizes the reachable nodes inside a step. Fails afterwards if any other remains.
 Status sync_files(Environment& env);
+/// The same for the topology file alone, without reloading anything.
+Status distribute_topology(Environment& env);
 /// Error conflict: a reachable node has a change to the topology file that this node lacks.
 /// Checks nothing unless this host is a node and uses the default file.
 Status check_configuration_current(Environment& env, const site::Topology& topology);

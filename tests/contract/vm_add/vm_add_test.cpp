@@ -108,10 +108,12 @@ TEST_F(VmCommands, a_killed_import_leaves_no_vm_and_no_writer_and_is_resumed) {
         rm /programs/qemu-img
         test -z "$(grep vm_db /cib.xml; grep db.xml $topology)"
         refuses interrupted --like rot --lun red/db
+        ssh -- rz2-b twinsite vm add db --like rot --lun red/db 2>&1 | grep "red/db was interrupted"
         refuses 'already exists' --like rot --site rz1 --disk-size 32M
         flock -w 10 writer true
         twinsite vm add db --like rot --lun red/db --image image.raw | grep 'overwrites all data on red/db'
         adds --like rot --site rz1 --image image.raw
+        test -z "$(find /etc/twinsite /nodes -name '*.importing.*')"
         cmp -n 32M image.raw volume)sh");
 }
 

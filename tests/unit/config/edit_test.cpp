@@ -81,6 +81,16 @@ TEST(Edit, a_removal_takes_only_its_own_comments) {
     EXPECT_EQ(without("{\"a\": 1, // a\n \"b\": 2}", {"b"}), "{\"a\": 1 // a\n}");
 }
 
+TEST(Edit, changes_several_members_at_once) {
+    const std::string text = R"({"v": {"a": {"x": 1, "y": 2}, /* b */ "b": {"x": 1}}})";
+    EXPECT_EQ(edit_members(text, {{{"v", "b", "y"}, "3"},
+                                  {{"v", "a", "y"}, ""},
+                                  {{"v", "a", "x"}, "4"},
+                                  {{"v", "a", "z"}, ""}}),
+              R"({"v": {"a": {"x": 4}, /* b */ "b": {"x": 1, "y": 3}}})");
+    EXPECT_FALSE(edit_members(text, {{{"v", "c", "x"}, "1"}}));
+}
+
 /// Whatever is added and taken out again, the rest of the file says what it said.
 TEST(Edit, keeps_the_example_a_topology) {
     const std::string text = twinsite::testing::example_text();

@@ -1,0 +1,175 @@
+// `deploy`, `sync`, `node`, `lun`, `volume` and `vm`.
+#include "cli/commands/setup.hpp"
+
+#include <twinsite/operations/provision.hpp>
+
+namespace twinsite::cli {
+
+namespace {
+
+constexpr const char* disk_option_help =
+    "NODE:DEVICE, one per site; by default disks are created in the nodes' pools";
+constexpr std::pair<std::int64_t, std::int64_t> provisioned_mib{1, std::int64_t{1} << 40};
+
+Option use_disk_option(std::vector<std::string>& disks) {
+    return {.names = "--use-disk",
+            .target = &disks,
+            .help = "Allow this disk to be erased; may be repeated",
+            .incidental = true};
+}
+
+Option size_option(const char* names, std::int64_t& mib, const char* help, bool required) {
+    Option option{names, &mib, help, required, "SIZE", {}, provisioned_mib};
+    option.size = true;
+    return option;
+}
+
+Option disk_size_option(std::int64_t& mib) {
+    return size_option("--size,--size-mib", mib, "Size, such as 40G", true);
+}
+
+Option excluding(std::vector<std::string> others, Option option) {
+    option.excludes = std::move(others);
+    return option;
+}
+
+template <typename Request>
+void add_remove_command(Command& parent, const char* help) {
+    Command& remove = parent.command("remove", help);
+    auto& request = remove.runs<Request>();
+    remove.options = {{"NAME", &request.name, "Name in the topology", true},
+                      {"--confirm", &request.confirm, "Repeat the name to confirm", true}};
+    if (parent.name != "vm") {
+        remove.options.push_back(
+            {"--delete-data", &request.delete_data, "Delete its logical volumes, too"});
+    }
+}
+
+void add_grow_command(Command& parent, const char* help) {
+    Command& grow = parent.command("grow", help);
+    auto& request = grow.runs<operations::GrowRequest>();
+    grow.options = {{"NAME", &request.name, "LUN or LUN/VOLUME", true},
+                    disk_size_option(request.size_mib)};
+}
+
+void add_node_commands(Command& node) {
+    Command& add = node.command("add", "Add hosts to the cluster");
+    add.options = {{"NODE", &add.runs<operations::AddNodesRequest>().nodes,
+                    "NAME like=NODE addr=ADDRESS... outlet=PDU:OUTLET... [bmc=ADDRESS] "
+                    "[memory_mib=N] [cpus=N] [remote=true], for each",
+                    true}};
+
+    Command& replace = node.command("replace", "Replace a node with a newly installed host");
+    auto& replaced = replace.runs<operations::ReplaceNodeRequest>();
+    replace.options = {{"NAME", &replaced.name, "The node's name", true},
+                       use_disk_option(replaced.use_disks)};
+
+    Command& remove =
+        node.command("remove", "Drain nodes and remove them from the cluster permanently");
+    auto& removed = remove.runs<operations::RemoveNodesRequest>();
+    remove.options = {{"NAME", &removed.names, "Names of the nodes", true},
+                      {"--confirm", &removed.confirm, "Repeat the names to confirm", true}};
+    remove.options.back().commas = true;
+}
+
+void add_lun_commands(Command& lun) {
+    Command& add = lun.command("add", "Add a LUN, configured like the existing ones");
+    auto& request = add.runs<operations::AddLunRequest>();
+    add.options = {
+        {"NAME", &request.lun.name, "Name of the LUN", true},
+        {"--home", &request.lun.home, "Home site, where the LUN is normally promoted", true},
+        disk_size_option(request.lun.size_mib),
+        {"--ip", &request.lun.ip, "IP address of the iSCSI target"},
+        {"--second-ip", &request.lun.second_ip, "IP address on a second storage network"},
+        {"--disk", &request.lun.disks, disk_option_help},
+        use_disk_option(request.use_disks)};
+    add_grow_command(lun, "Grow a LUN online");
+    add_remove_command<operations::RemoveLunRequest>(
+        lun, "Remove a LUN that no VM uses; its data is kept");
+}
+
+void add_volume_commands(Command& volume) {
+    Command& add = volume.command("add", "Add a disk to a LUN");
+    auto& request = add.runs<operations::AddVolumeRequest>();
+    add.options = {{"NAME", &request.name, "LUN/VOLUME", true},
+                   disk_size_option(request.size_mib),
+                   {"--disk", &request.disks, disk_option_help},
+                   {"--name-first", &request.name_first,
+                    "Name for the existing disk of a LUN that has no named volumes"},
+                   use_disk_option(request.use_disks)};
+    add_grow_command(volume, "Grow a volume online");
+    add_remove_command<operations::RemoveVolumeRequest>(
+        volume, "Remove a disk that no VM uses; its data is kept");
+}
+
+void add_vm_commands(Command& vm) {
+    Command& add = vm.command("add", "Create a VM and start it");
+    auto& request = add.runs<operations::AddVmRequest>();
+    auto& cloud = request.cloud_init;
+    const std::vector<std::string> given_xml{"--config", "--like"};
+    add.options = {
+        {"NAME", &request.vm.name, "Name of the new VM", true},
+        {"--site", &request.site, "Create a volume for the VM in this site", false, "SITE"},
+        excluding({"--site"},
+                  {"--lun", &request.vm.luns, "LUN or LUN/VOLUME to use instead; may be repeated"}),
+        size_option("--disk-size", request.disk_mib,
+                    "Size of the new volume, such as 40G (default: that of the image)", false),
+        {"--image", &request.image, "Disk image to import, in any format that qemu-img reads"},
+        {"--ssh-key", &cloud.ssh_keys, "Public key for cloud-init; may be repeated", false, "FILE"},
+        {"--user-data", &cloud.user_data, "User data for cloud-init", false, "FILE"},
+        {"--network-config", &cloud.network_config, "Network configuration for cloud-init", false,
+         "FILE"},
+        {"--config", &request.vm.config, "Use this domain XML instead of generating one"},
+        excluding({"--config"}, {"--like", &request.like, "Derive the domain XML from this VM's"}),
+        excluding({"--config"}, size_option("--memory,--memory-mib", request.memory_mib,
+                                            "Memory, such as 4G", false)),
+        {.names = "--cpus",
+         .target = &request.cpus,
+         .help = "Number of virtual CPUs (default: 1, or as with --like)",
+         .range = {{1, 65536}},
+         .excludes = {"--config"}},
+        excluding(given_xml, {"--bridge", &request.bridges,
+                              "Host bridge to connect to; may be repeated", false, "BRIDGE"}),
+        excluding(given_xml,
+                  {"--osinfo", &request.osinfo,
+                   "Guest OS from \"virt-install --osinfo list\" (default: " + request.osinfo + ")",
+                   false, "ID"}),
+        excluding(given_xml, {"--cpu-model", &request.cpu_model,
+                              "CPU model (default: the best common one)", false, "MODEL"})};
+
+    Command& fix = vm.command("fix", "Add the settings that failover needs to a domain XML");
+    auto& fixed = fix.runs<operations::FixVmRequest>();
+    fix.options = {{"NAME", &fixed.names, "The VMs to correct"},
+                   excluding({"NAME"}, {"--all", &fixed.all, "Correct every VM"}),
+                   {"--vm-config-dir", &fixed.vm_config_dir,
+                    "Correct the files NAME.xml in this directory, without contacting any node"}};
+    add_remove_command<operations::RemoveVmRequest>(
+        vm, "Shut down and remove a VM, but keep its disks");
+}
+
+} // namespace
+
+void add_provision_commands(Command& root) {
+    add_init_command(root);
+    Command& deploy = root.command("deploy", "Set up and start the cluster on all nodes over ssh");
+    auto& request = deploy.runs<operations::DeployRequest>();
+    deploy.options = {use_disk_option(request.use_disks),
+                      {"--test-fencing", &request.test_fencing,
+                       "Afterwards, drain and power-cycle each node except this one"}};
+
+    Command& sync =
+        root.command("sync", "Copy this node's configuration to all others and reload it");
+    sync.options = {{"--force", &sync.runs<operations::SyncRequest>().force,
+                     "Also replace files with changes that this node lacks"}};
+    sync.options.back().incidental = true;
+
+    add_certificate_commands(root);
+    add_node_commands(root.command("node", "Add, replace or remove nodes"));
+    add_lun_commands(
+        root.command("lun", "Add, grow or remove a LUN, with its disks and its target"));
+    add_volume_commands(
+        root.command("volume", "Add, grow or remove a volume while its LUN stays online"));
+    add_vm_commands(root.command("vm", "Add, correct or remove a VM"));
+}
+
+} // namespace twinsite::cli

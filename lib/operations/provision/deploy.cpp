@@ -1,0 +1,340 @@
+// `deploy`: from hosts with the packages to a running cluster. Each run probes the hosts and plans
+// only what is missing.
+#include "lib/operations/provision/stages.hpp"
+
+#include <twinsite/base/text.hpp>
+#include <twinsite/deploy/requirements.hpp>
+#include <twinsite/operations/disks/new_disks.hpp>
+#include <twinsite/operations/domains.hpp>
+#include <twinsite/operations/live.hpp>
+#include <twinsite/operations/rolling.hpp>
+#include <twinsite/operations/witness_setup.hpp>
+#include <twinsite/site/check.hpp>
+#include <twinsite/site/site_map.hpp>
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+namespace twinsite::operations {
+
+namespace {
+
+constexpr std::chrono::minutes formation_timeout{3};
+constexpr std::chrono::minutes rollout_settle_timeout{5};
+
+bool has_severity(const std::vector<site::Finding>& findings, site::Severity severity) {
+    return std::ranges::count(findings, severity, &site::Finding::severity) > 0;
+}
+
+class Deployment : public std::enable_shared_from_this<Deployment> {
+public:
+    Deployment(Environment& env, EditedTopology target, Rollout how)
+        : env_(env)
+        , target_(std::move(target))
+        , how_(std::move(how)) {}
+
+    Result<NodesPlan> make_plan() {
+        TRY(or_bad_request(machines_.collect_files({{env_.topology_file, target_.text}})));
+        machines_.look(Machines::Scope::everything);
+        const std::int64_t probed_ms = env_.unix_time_ms();
+        const auto services = deploy::service_steps(topology_, machines_.reports());
+        // A new LUN or VM does not depend on the PDUs, and is no reason to restart libvirtd.
+        const bool sets_up_hosts = !how_.addition || !services.empty();
+        if (sets_up_hosts && machines_.all_reachable()) {
+            migration_ = TRY(plan_migration_setup(machines_, deploy::Renewal::when_due));
+        }
+        const auto vms = read_vm_domains(topology_).readable;
+        TRY(preflight(probed_ms, vms));
+        Plan plan;
+        if (how_.addition && target_.text != TRY(read_topology_text(env_))) {
+            plan.add(commit_step(env_, "update the topology", how_.addition));
+        }
+        if (sets_up_hosts) {
+            plan.append(TRY(plan_witness(env_, topology_, deploy::Renewal::when_due)));
+        }
+        add_commands(plan, env_, deploy::sample_cluster_steps(machines_.reports()));
+        TRY(plan_storage(plan, sets_up_hosts));
+        if (!migration_.empty()) {
+            plan.add(step("set up live migration", &Deployment::set_up_migration, Effect::change,
+                          command_lines(migration_)));
+        }
+        plan.append(plan_chap_secrets(env_, topology_, vms));
+        add_commands(plan, env_, services);
+        plan.add(
+            step("wait until all nodes are members", &Deployment::wait_for_members, Effect::none));
+        return NodesPlan{std::move(plan), machines_.cluster_runs()};
+    }
+
+private:
+    Step step(std::string name, Status (Deployment::*work)(), Effect effect,
+              std::vector<std::string> details = {}) {
+        return {.node = env_.node,
+                .name = std::move(name),
+                .effect = effect,
+                .details = std::move(details),
+                .run = std::bind_front(work, shared_from_this())};
+    }
+
+    Status preflight(std::int64_t probed_ms, const std::vector<site::VmDomain>& vms) {
+        std::vector<deploy::Check> checks;
+        for (const auto& [node, why] : machines_.silent()) {
+            checks.push_back({node, "ssh", deploy::Verdict::error, why});
+        }
+        const deploy::Reports& reports = machines_.reports();
+        const auto add = [&](const auto& more) {
+            checks.insert(checks.end(), more.begin(), more.end());
+        };
+        add(deploy::preflight(topology_, reports, probed_ms, named_));
+        if (!migration_.empty()) { // set_up_migration() tests the connections again
+            std::erase_if(checks, [](const auto& each) { return each.subject == "migration"; });
+        }
+        add(deploy::migration_checks(topology_, reports, env_.unix_time_ms() / 1000));
+        for (const auto& [node, report] : reports) {
+            if (topology_.policy.isolation != site::Isolation::keep_home && !report.cluster_runs &&
+                !topology_.node(node)->remote &&
+                !env_.remote.run_ok(node, {{"test", "-x", "/usr/sbin/sbd"}, {}})) {
+                checks.push_back({node, "watchdog", deploy::Verdict::error, "install sbd"});
+            }
+        }
+        site::Topology complete = topology_;
+        std::map<std::string, site::Xml> domains;
+        for (const site::VmDomain& each : vms) {
+            domains.emplace(each.vm.name, each.domain);
+        }
+        for (const site::VmDomain& each : how_.later_vms) {
+            complete.vms.push_back(each.vm);
+            domains.emplace(each.vm.name, each.domain);
+        }
+        add(deploy::check_requirements(complete, reports, domains));
+        if (how_.addition) {
+            std::erase_if(checks,
+                          [](const auto& each) { return each.verdict == deploy::Verdict::fine; });
+        }
+        env_.reporter.checks(checks);
+        return std::ranges::count(checks, deploy::Verdict::error, &deploy::Check::verdict) == 0
+                   ? deploy::check_third_copies(topology_, reports)
+                   : fail(ErrorKind::conflict, "the machines are not ready; nothing was changed");
+    }
+
+    Status plan_storage(Plan& plan, bool with_fencing) {
+        auto files = TRY(preview_distribution(machines_));
+        TRY(disks_.check());
+        if (const auto commands = TRY(disks_.preview_preparation()); !commands.empty()) {
+            plan.add(step("prepare the disks", &Deployment::prepare_disks,
+                          disks_.erases() ? Effect::destructive : Effect::change,
+                          command_lines(commands)));
+        }
+        if (!files.empty()) {
+            plan.add(step("copy the configuration files", &Deployment::distribute, Effect::change,
+                          std::move(files)));
+        }
+        if (with_fencing) {
+            plan.add(
+                step("query the fence devices", &Deployment::query_fence_devices, Effect::none));
+        }
+        // Until it has its file, DRBD cannot tell whether existing metadata are unused.
+        const bool unconfigured = std::ranges::any_of(machines_.reports(), [](const auto& each) {
+            return std::ranges::count(each.second.mirrors, deploy::Copy::not_configured,
+                                      &deploy::MirrorReport::copy) > 0;
+        });
+        if (const auto commands = disks_.preview_mirrors(); !commands.empty() || unconfigured) {
+            plan.add(step("initialize the new replicas", &Deployment::create_mirrors,
+                          named_.empty() ? Effect::change : Effect::destructive,
+                          command_lines(commands)));
+        }
+        return {};
+    }
+
+    Status prepare_disks() { return disks_.prepare(); }
+
+    Status probe_again() {
+        machines_.look(Machines::Scope::storage);
+        return machines_.all_reachable();
+    }
+
+    /// Erasing the disks may have taken hours, so every file is compared again.
+    Status distribute() {
+        if (TRY(read_topology_text(env_)) != target_.text) {
+            return fail(ErrorKind::conflict, env_.topology_file + " was edited in the meantime");
+        }
+        if (machines_.cluster_runs()) {
+            return sync_files(env_);
+        }
+        TRY(machines_.collect_files());
+        TRY(probe_again());
+        return machines_.write_files();
+    }
+
+    Status query_fence_devices() {
+        return machines_.take(deploy::fencing_steps(topology_, machines_.reports()));
+    }
+
+    Status create_mirrors() {
+        TRY(probe_again());
+        return disks_.create_mirrors();
+    }
+
+    Status set_up_migration() {
+        TRY(machines_.take(migration_));
+        env_.reporter.activity(env_.node, "test the connections for live migration");
+        std::map<std::string, deploy::Errand> requests;
+        for (const site::Node& node : topology_.nodes) {
+            requests[node.name].look.emplace().hypervisors =
+                deploy::questions_for(topology_, node).hypervisors;
+        }
+        for (const auto& [node, answer] : env_.remote.ask_each(requests, formation_timeout)) {
+            const std::string& problem =
+                answer ? answer->report.migration_error : answer.error().message;
+            if (!problem.empty()) {
+                env_.reporter.checks({deploy::migration_warning(node, problem)});
+            }
+        }
+        return {};
+    }
+
+    /// Remote nodes connect only once the topology is applied.
+    Status wait_for_members() {
+        std::string missing;
+        const bool formed =
+            poll_until(env_.clock, env_.deadline(formation_timeout), Milliseconds(1000), [&] {
+                const auto live = read_cluster(env_);
+                return std::ranges::all_of(topology_.members(), [&](const site::Node& node) {
+                    missing =
+                        live ? node.name + " has not joined the cluster" : live.error().message;
+                    const site::NodeState* state = live ? live->state.node(node.name) : nullptr;
+                    return state != nullptr && state->online && !state->pending;
+                });
+            });
+        return formed ? Status() : fail(ErrorKind::timeout, missing);
+    }
+
+    Environment& env_;
+    EditedTopology target_;
+    Rollout how_;
+    const site::Topology& topology_ = target_.topology;
+    std::set<std::string> named_{how_.use_disks.begin(), how_.use_disks.end()};
+    Machines machines_{env_, topology_};
+    NewDisks disks_{machines_, topology_, named_};
+    std::vector<deploy::Step> migration_;
+};
+
+/// A warning, such as a new replica that is still synchronizing, is no failure if everything runs.
+bool is_in_service(const site::SiteMap& map, const std::vector<site::Finding>& findings) {
+    const auto runs = [](const auto& entry) {
+        return entry.place == site::Place::home || entry.place == site::Place::away;
+    };
+    return !has_severity(findings, site::Severity::error) &&
+           (!has_severity(findings, site::Severity::warning) ||
+            (std::ranges::all_of(map.luns, runs) && std::ranges::all_of(map.vms, runs)));
+}
+
+Status verify_service(Environment& env, const site::Topology& topology) {
+    const Deadline deadline = env.deadline(env.options.wait.value_or(std::chrono::minutes(1)));
+    for (;; env.clock.pause(Milliseconds(2000))) {
+        const Live live = TRY(read_cluster(env));
+        const auto map = site::map_sites(topology, live.state);
+        const auto findings = site::check_cluster(topology, live.cib, live.state);
+        const bool in_service = is_in_service(map, findings);
+        if (in_service || !env.cluster.acts() || deadline.passed(env.clock)) {
+            env.reporter.note(std::string(trim(site::to_text(map))));
+            env.reporter.findings(findings);
+            env.findings_remain |= !in_service;
+            return {};
+        }
+    }
+}
+
+/// A node that rejoins has lost its power and regained it.
+Plan plan_fencing_test(Environment& env, const site::Topology& topology) {
+    std::vector<Visit> visits;
+    for (const site::Node& node : topology.nodes) {
+        if (node.name != env.node) {
+            Plan fence;
+            add_commands(fence, env,
+                         {{env.node,
+                           "power-cycle " + node.name,
+                           {{"stonith_admin", "--reboot", node.name, "--timeout", "120"},
+                            {},
+                            formation_timeout}}},
+                         Effect::destructive);
+            visits.push_back({.node = node.name, .reboot = fence.steps.front()});
+        }
+    }
+    return plan_rolling(env, topology, std::move(visits),
+                        env.options.wait.value_or(std::chrono::minutes(15)));
+}
+
+} // namespace
+
+Result<NodesPlan> plan_nodes(Environment& env, const EditedTopology& target, const Rollout& how) {
+    if (const auto findings = site::check(target.topology);
+        has_severity(findings, site::Severity::error)) {
+        env.reporter.findings(findings);
+        return fail(ErrorKind::invalid_config, "the topology has errors; nothing was changed");
+    }
+    // An addition has checked its own VM, and must not fail because of the others.
+    TRY(how.addition ? Status() : check_vms_together(env, target.topology));
+    return std::make_shared<Deployment>(env, target, how)->make_plan();
+}
+
+Step apply_step(Environment& env, const site::Topology& topology, bool allow_restarts) {
+    const ChangeOptions options{allow_restarts, env.options.wait.value_or(rollout_settle_timeout)};
+    return {.node = env.node, .name = "configure the cluster", .run = [&env, topology, options] {
+                return apply_topology(env, topology, options);
+            }};
+}
+
+void preview_apply(Environment& env, const site::Topology& topology) {
+    if (env.options.yes) {
+        return;
+    }
+    if (const auto prediction = predict(env, topology)) {
+        report_prediction(env, *prediction);
+    }
+}
+
+Step verification_step(Environment& env, const site::Topology& topology) {
+    return {.node = env.node,
+            .name = "verify that the LUNs and VMs are running",
+            .effect = Effect::none,
+            .run = [&env, topology] { return verify_service(env, topology); }};
+}
+
+Result<Plan> plan_rollout(Environment& env, const Rollout& how) {
+    const auto target = TRY(edit_topology(env, how.addition ? how.addition : Edit(unchanged)));
+    NodesPlan nodes = TRY(plan_nodes(env, target, how));
+    Step apply = apply_step(env, target.topology, !nodes.cluster_runs);
+    if (nodes.cluster_runs) { // otherwise the local CIB may be that of Debian's sample cluster
+        preview_apply(env, target.topology);
+        const auto changes = changes_by(env, target.topology);
+        if (changes && changes->empty() && !nodes.plan.changes_anything()) {
+            apply = {.node = env.node,
+                     .name = "wait for Pacemaker",
+                     .effect = Effect::none,
+                     .run = [&env] {
+                         return wait_until_settled(
+                             env, env.options.wait.value_or(rollout_settle_timeout));
+                     }};
+        }
+    }
+    nodes.plan.add(std::move(apply));
+    nodes.plan.append(how.tests);
+    nodes.plan.add(verification_step(env, target.topology));
+    // A preview that has nothing to show does not wait for the cluster either.
+    return env.options.yes || nodes.plan.changes_anything() ? std::move(nodes.plan) : Plan();
+}
+
+Result<Plan> plan(Environment& env, const DeployRequest& request) {
+    const site::Topology topology = TRY(load_topology(env));
+    const Plan tests = request.test_fencing ? plan_fencing_test(env, topology) : Plan();
+    Plan result = TRY(plan_rollout(env, {.use_disks = request.use_disks, .tests = tests}));
+    if (request.test_fencing) {
+        result.summary = fmt::format("Every node except {0} was fenced once and rejoined. To test "
+                                     "this node, run on another one: stonith_admin --reboot {0}",
+                                     env.node);
+    }
+    return result;
+}
+
+} // namespace twinsite::operations

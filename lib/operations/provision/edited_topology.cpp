@@ -1,0 +1,75 @@
+
+#include <twinsite/config/topology_file.hpp>
+#include <twinsite/operations/edited_topology.hpp>
+#include <twinsite/site/check.hpp>
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+namespace twinsite::operations {
+
+namespace {
+
+std::vector<site::Finding> topology_errors(const site::Topology& topology) {
+    auto findings = site::check(topology);
+    std::erase_if(findings, [](const site::Finding& finding) {
+        return finding.severity != site::Severity::error;
+    });
+    return findings;
+}
+
+} // namespace
+
+Edit setting(const std::vector<std::string>& path, const std::string& json) {
+    return [=](const std::string& text) {
+        return config::set_member(text, std::vector<std::string_view>(path.begin(), path.end()),
+                                  json);
+    };
+}
+
+Edit removing(const std::vector<std::string>& path) {
+    return [=](const std::string& text) {
+        return config::remove_member(text, std::vector<std::string_view>(path.begin(), path.end()));
+    };
+}
+
+Edit in_sequence(std::vector<Edit> edits) {
+    return [edits = std::move(edits)](std::string text) -> Result<std::string> {
+        for (const Edit& edit : edits) {
+            text = TRY(edit(text));
+        }
+        return text;
+    };
+}
+
+Result<EditedTopology> edit_topology(const Environment& env, const Edit& edit) {
+    const std::string before = TRY(read_topology_text(env));
+    std::string after = TRY(edit(before));
+    auto loaded = TRY(config::parse_topology(after));
+    if (!loaded.topology) {
+        const site::Finding& first = loaded.findings.front();
+        return fail(ErrorKind::invalid_config, fmt::format("{}: {}", first.where, first.problem));
+    }
+    const auto errors = topology_errors(*loaded.topology);
+    const auto old = errors.empty() ? std::nullopt : TRY(config::parse_topology(before)).topology;
+    const auto known = old ? topology_errors(*old) : std::vector<site::Finding>();
+    for (const site::Finding& finding : errors) {
+        if (std::ranges::none_of(known, [&](const site::Finding& each) {
+                return each.code == finding.code && each.where == finding.where;
+            })) {
+            return fail(ErrorKind::invalid_config,
+                        fmt::format("{} [{}]", finding.problem, finding.code));
+        }
+    }
+    return EditedTopology{std::move(after), *std::move(loaded.topology)};
+}
+
+Step commit_step(Environment& env, std::string name, Edit edit) {
+    auto commit = [&env, edit = std::move(edit)]() -> Status {
+        return commit_topology(env, TRY(edit_topology(env, edit)).text);
+    };
+    return {.node = env.node, .name = std::move(name), .run = std::move(commit)};
+}
+
+} // namespace twinsite::operations

@@ -1,0 +1,259 @@
+#include "lib/operations/provision/image.hpp"
+
+#include <twinsite/base/file.hpp>
+#include <twinsite/base/text.hpp>
+#include <twinsite/operations/disks/guests.hpp>
+#include <twinsite/operations/grants.hpp>
+#include <twinsite/process/watched.hpp>
+#include <twinsite/site/domain.hpp>
+#include <twinsite/site/domain_edit.hpp>
+
+#include <fmt/format.h>
+
+#include <array>
+#include <fstream>
+#include <nlohmann/json.hpp>
+
+namespace twinsite::operations {
+
+namespace {
+
+constexpr std::chrono::minutes image_query_timeout{10};
+constexpr std::chrono::minutes volume_export_timeout{2};
+
+/// VERB: info, measure or check.
+process::Command image_query(std::vector<std::string> verb, const std::string& path) {
+    verb.insert(verb.begin(), "qemu-img");
+    verb.insert(verb.end(), {"--output=json", "--", path});
+    return {.argv = std::move(verb), .input = {}, .environment = {}};
+}
+
+Result<Json> image_report(Environment& env, const process::Command& command,
+                          Milliseconds timeout = image_query_timeout) {
+    const auto output = TRY(env.commands.run(command, env.deadline(timeout)));
+    Json report = Json::parse(output.out, nullptr, false);
+    // "check" prints its report and fails if it finds anything.
+    if (!report.is_object()) {
+        return fail(ErrorKind::invalid_config, one_line(trim(output.err), 600));
+    }
+    return report;
+}
+
+/// qemu-img would take an archive for a raw image.
+Status check_image_is_unpacked(const std::string& path) {
+    struct Signature {
+        std::size_t offset = 0;
+        std::string_view bytes;
+        std::string_view unpack;
+    };
+    constexpr std::array<Signature, 9> signatures{{{0, "\x1f\x8b\x08", "gunzip"},
+                                                   {0, "\3757zXZ", "unxz"},
+                                                   {0, "\x28\xb5\x2f\xfd", "unzstd"},
+                                                   {0, "BZh", "bunzip2"},
+                                                   {0, "\x04\x22\x4d\x18", "unlz4"},
+                                                   {0, "\x89LZO", "lzop -d"},
+                                                   {0, "PK\x03\x04", "unzip"},
+                                                   {0, "7z\xbc\xaf\x27\x1c", "7z x"},
+                                                   {257, "ustar", "tar xf"}}};
+    std::error_code error;
+    const auto status = std::filesystem::status(path, error);
+    if (!is_regular_file(status) && !is_block_file(status)) {
+        return fail(ErrorKind::invalid_config,
+                    error ? error.message() : "it is neither a regular file nor a block device");
+    }
+    std::string head(512, '\0');
+    std::ifstream(path, std::ios::binary).read(head.data(), std::ssize(head));
+    for (const Signature& each : signatures) {
+        if (std::string_view(head).substr(each.offset).starts_with(each.bytes)) {
+            return fail(ErrorKind::invalid_config,
+                        fmt::format("it is compressed or an archive; unpack it with \"{}\" first",
+                                    each.unpack));
+        }
+    }
+    return {};
+}
+
+Result<SourceImage> read_image_facts(Environment& env, const std::string& name) {
+    SourceImage image;
+    const bool is_url = name.find("://") != std::string::npos;
+    // In a relative path, QEMU takes what precedes a colon for a protocol.
+    image.path = is_url ? name : std::filesystem::absolute(name).string();
+    TRY(is_url ? Status() : check_image_is_unpacked(image.path));
+    const Json info = TRY(image_report(env, image_query({"info"}, image.path)));
+    image.format = info.value("format", "");
+    image.bytes = info.value("virtual-size", std::int64_t{0});
+    const std::string other = info.value(
+        "backing-filename", info.value(Json::json_pointer("/format-specific/data/data-file"), ""));
+    if (!other.empty()) {
+        return fail(ErrorKind::invalid_config,
+                    fmt::format("it depends on the backing file \"{}\"; create a standalone image "
+                                "with \"qemu-img convert\" first",
+                                printable(other, 200)));
+    }
+    if (info.value("encrypted", false)) {
+        return fail(ErrorKind::invalid_config,
+                    "it is encrypted; decrypt it with \"qemu-img convert\" first");
+    }
+    if (image.bytes <= 0) {
+        return fail(ErrorKind::invalid_config, "it is empty; download or copy it again");
+    }
+    if (image.format == "qcow2") { // the missing end of one would silently read as zeros
+        const Json check = TRY(image_report(env, image_query({"check"}, image.path)));
+        if (check.value("corruptions", 0) > 0 || check.value("check-errors", 0) > 0) {
+            return fail(
+                ErrorKind::invalid_config,
+                "it is truncated or damaged (see \"qemu-img check\"); download or copy it again");
+        }
+    }
+    // As qcow2, it would occupy little more than its data.
+    const Json sizes = TRY(image_report(env, image_query({"measure", "-O", "qcow2"}, image.path)));
+    image.data_bytes = std::min(image.bytes, sizes.value("required", image.bytes));
+    return image;
+}
+
+std::string iscsi_portal_of(const site::Lun& lun) {
+    const std::string& ip = lun.address.ip;
+    return ip.find(':') == std::string::npos ? ip : fmt::format("[{}]", ip);
+}
+
+/// Runs qemu-img with OPTIONS, then SOURCES, then DISK as its arguments. GRANTED: the initiator
+/// name on a LUN with grants.
+Result<process::Command> volume_command(const std::vector<std::string>& options,
+                                        const std::vector<std::string>& sources,
+                                        const NamedDisk& disk, const std::string& vm,
+                                        const std::string& granted) {
+    // If this process is killed, no writer may remain when the next attempt starts the VM.
+    process::Command command{
+        .argv = {"setpriv", "--pdeathsig", "KILL", "qemu-img"}, .input = {}, .environment = {}};
+    auto& argv = command.argv;
+    argv.insert(argv.end(), options.begin(), options.end());
+    const site::Target& target = disk.lun->target;
+    Json file{{"driver", "iscsi"},
+              {"transport", "tcp"},
+              {"portal", iscsi_portal_of(*disk.lun) + ":3260"},
+              {"target", target.iqn},
+              {"lun", std::to_string(disk.volume->number)}};
+    if (!granted.empty()) {
+        file["initiator-name"] = granted;
+    } else if (!target.initiators.empty()) {
+        file["initiator-name"] = site::initiator_for(*disk.lun, vm);
+    }
+    if (!target.chap_secret_file.empty()) {
+        command.input = TRY(read_secret_file(target.chap_secret_file));
+        argv.insert(argv.end(), {"--object", "secret,id=chap,file=/dev/stdin"});
+        file["user"] = target.chap_user;
+        file["password-secret"] = "chap";
+    }
+    argv.emplace_back("--");
+    argv.insert(argv.end(), sources.begin(), sources.end());
+    argv.push_back(disk.lun->converged() ? disk.volume->device
+                                         : "json:" + Json{{"file", file}}.dump());
+    return command;
+}
+
+/// The reason in a message of qemu-img, without the options that it quotes.
+std::string volume_error_reason(const std::string& message) {
+    constexpr std::string_view end_of_options = "}}': ";
+    const std::size_t at = message.find(end_of_options);
+    return at == std::string::npos ? message : message.substr(at + end_of_options.size());
+}
+
+/// In hundredths of a per cent. OUTPUT consists of "    (12.34/100%)\r".
+std::int64_t import_progress(std::string_view output) {
+    output.remove_prefix(output.rfind('(') + 1);
+    const std::size_t end = output.find('/');
+    const std::string digits = join(split(output.substr(0, end), "."), "");
+    return end == std::string_view::npos ? 0 : parse_integer(digits, 0, 10000).value_or(0);
+}
+
+} // namespace
+
+Result<SourceImage> inspect_image(Environment& env, const std::string& name) {
+    return read_image_facts(env, name).map_error(
+        [&](const Error& error) { return error.in("cannot import " + one_line(name)); });
+}
+
+Status check_image_fits(const SourceImage& image, const NamedDisk& disk, std::int64_t capacity) {
+    if (image.bytes <= capacity) {
+        return {};
+    }
+    return fail(ErrorKind::conflict,
+                fmt::format("{} ({} MiB) is smaller than the image {} ({}); use a larger "
+                            "--disk-size, or grow the volume if it exists",
+                            site::volume_name(*disk.lun, *disk.volume), capacity >> 20,
+                            one_line(image.path), in_mib(image.bytes)));
+}
+
+std::string volume_location(const NamedDisk& disk) {
+    return disk.lun->converged() ? disk.volume->device
+                                 : fmt::format("iscsi://{}/{}/{}", iscsi_portal_of(*disk.lun),
+                                               disk.lun->target.iqn, disk.volume->number);
+}
+
+Result<std::int64_t> probe_volume(Environment& env, const NamedDisk& disk, const std::string& vm,
+                                  bool is_new) {
+    const auto probe = [&]() -> Result<Json> {
+        const std::string granted = TRY(grant_reader(env, *disk.lun));
+        const auto command =
+            TRY(volume_command({"info", "--output=json", "-f", "raw"}, {}, disk, vm, granted));
+        return image_report(env, command, volume_export_timeout);
+    };
+    Result<Json> info;
+    const bool ended =
+        poll_until(env.clock, env.deadline(volume_export_timeout), Milliseconds(2000), [&] {
+            info = probe();
+            return info.has_value() || !is_new;
+        });
+    if (!ended || !info) {
+        return fail(ErrorKind::unreachable,
+                    fmt::format("cannot open {}: {}; check that the LUN is running (\"twinsite "
+                                "status\") and reachable from this host",
+                                volume_location(disk), volume_error_reason(info.error().message)));
+    }
+    return info->value("virtual-size", std::int64_t{0});
+}
+
+Status write_image(Environment& env, const SourceImage& image, const NamedDisk& disk,
+                   const std::string& vm, bool is_zero) {
+    // With its default cache mode, qemu-img would never flush the target.
+    std::vector<std::string> convert{"convert", "-p", "-n",         "-W", "-t",
+                                     "none",    "-f", image.format, "-O", "raw"};
+    if (is_zero) {
+        convert.emplace_back("--target-is-zero");
+    }
+    const std::string granted = TRY(grant_writer(env, *disk.lun, *disk.volume, import_owner));
+    const auto command = TRY(volume_command(convert, {image.path}, disk, vm, granted));
+    // Time for a LUN failover, and for one per cent of the image at 1 MiB/s.
+    const Milliseconds patience =
+        std::chrono::minutes(10) + std::chrono::seconds((image.bytes >> 20) / 100);
+    Deadline stalled = env.deadline(patience);
+    const auto total = static_cast<std::uint64_t>(image.bytes);
+    Progress progress{env.node, "import", 0, total};
+    const auto watch = [&](std::string_view printed) {
+        // The final flush is still to come.
+        const auto parts = std::min<std::int64_t>(import_progress(printed), 9999);
+        if (const auto done = total / 10000 * static_cast<std::uint64_t>(parts);
+            done > progress.done_bytes) {
+            progress.done_bytes = done;
+            stalled = env.deadline(patience);
+        }
+        env.reporter.progress(progress);
+        return stalled.passed(env.clock);
+    };
+    const auto output = process::run_watched(command, env.deadline(patience * 100), watch);
+    if (!output) {
+        return stalled.passed(env.clock)
+                   ? fail(ErrorKind::timeout, "qemu-img has stopped making progress")
+                   : fail(output.error());
+    }
+    if (!output->ok()) {
+        return fail(ErrorKind::internal,
+                    fmt::format("qemu-img exited with status {}: {}", output->exit_code,
+                                volume_error_reason(one_line(trim(output->err), 600))));
+    }
+    env.reporter.progress({env.node, "import", total, total});
+    env.reporter.activity(env.node, "imported 100%");
+    return {};
+}
+
+} // namespace twinsite::operations

@@ -1,0 +1,156 @@
+// Adds or grows a LUN or a volume while the others stay online.
+#include "lib/operations/provision/stages.hpp"
+
+#include <twinsite/base/text.hpp>
+#include <twinsite/config/topology_file.hpp>
+#include <twinsite/deploy/node_files.hpp>
+#include <twinsite/operations/disks/guests.hpp>
+#include <twinsite/operations/disks/mirror_growth.hpp>
+#include <twinsite/operations/live.hpp>
+#include <twinsite/site/domain.hpp>
+#include <twinsite/site/ids.hpp>
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+namespace twinsite::operations {
+
+namespace {
+
+/// A cluster that uses grants gets them for a new LUN too.
+site::Lun with_grant_volume(Environment& env, site::Topology topology, site::Lun lun) {
+    lun.target.grant_volume.clear();
+    lun.target.external_volumes.clear();
+    lun.target.grant_enforce = true;
+    if (lun.converged() || std::ranges::none_of(topology.luns, &site::Lun::has_grants)) {
+        return lun;
+    }
+    topology.luns.push_back(lun);
+    auto extended = site::with_volume(topology, {lun.name, "reserved", 16, {}, "data"});
+    if (!extended) {
+        env.reporter.warning(fmt::format("warning: {} gets no grant volume: {}", lun.name,
+                                         extended.error().message));
+        return lun;
+    }
+    extended->target.grant_volume = extended->volumes.back().name;
+    return *std::move(extended);
+}
+
+/// For the running guests that have the whole disk.
+std::vector<deploy::Step> guest_resizes(const site::Topology& topology, const NamedDisk& disk,
+                                        const site::ClusterState& state, std::int64_t bytes) {
+    std::vector<deploy::Step> steps;
+    for (const site::Vm& vm : topology.vms) {
+        const site::ResourceState* resource = state.resource(site::vm_id(vm.name));
+        if (!vm.uses(*disk.lun, *disk.volume) || resource == nullptr || resource->running.empty()) {
+            continue;
+        }
+        const site::Xml domain = read_domain(vm).value_or(site::Xml());
+        for (const std::string& device : site::whole_disks_on(*disk.lun, *disk.volume, domain)) {
+            steps.push_back(
+                {resource->running.front().node,
+                 fmt::format("resize {} of {}", device, vm.name),
+                 {virsh("blockresize", domain, {device, fmt::format("{}B", bytes)}), {}}});
+        }
+    }
+    return steps;
+}
+
+Status grow_disk(Environment& env, const site::Topology& topology, const std::string& name) {
+    const NamedDisk disk = TRY(find_disk(topology, name));
+    Machines machines(env, topology);
+    machines.look(Machines::Scope::storage);
+    TRY(machines.all_reachable());
+    const std::int64_t bytes = TRY(grow_mirror(machines, topology, disk));
+    const Live live = TRY(read_cluster(env));
+    return machines.take(guest_resizes(topology, disk, live.state, bytes));
+}
+
+} // namespace
+
+Status check_not_grant_volume(const NamedDisk& disk) {
+    return disk.lun->is_grant_volume(*disk.volume)
+               ? fail(ErrorKind::conflict, site::volume_name(*disk.lun, *disk.volume) +
+                                               " is reserved for the grant record of its LUN")
+               : Status();
+}
+
+Result<Edit> adding_volume(const site::Topology& topology, const AddVolumeRequest& request) {
+    const auto slash = request.name.find('/');
+    if (slash == std::string::npos) {
+        return bad_request(
+            fmt::format("\"{}\" is not of the form LUN/VOLUME", printable(request.name)));
+    }
+    const std::string name = request.name.substr(slash + 1);
+    const site::Lun lun = TRY(or_bad_request(
+        site::with_volume(topology, {request.name.substr(0, slash), name, request.size_mib,
+                                     request.disks, request.name_first})));
+    const site::Lun& old = *std::ranges::find(topology.luns, lun.name, &site::Lun::name);
+    if (old.volumes.size() == lun.volumes.size()) {
+        return unchanged;
+    }
+    if (old.has_named_volumes()) {
+        return setting({"luns", lun.name, "volumes", name}, config::to_text(lun.volumes.back()));
+    }
+    std::vector<Edit> edits{setting({"luns", lun.name}, config::to_text(lun))};
+    for (const site::Vm& vm : topology.vms) { // those that had its only disk keep just that one
+        std::vector<std::string> disks = vm.disks();
+        if (const auto whole = std::ranges::find(disks, lun.name); whole != disks.end()) {
+            *whole = site::volume_name(lun, lun.volumes.front());
+            edits.push_back(
+                setting({"vms", vm.name, "luns"}, fmt::format("[\"{}\"]", join(disks, "\", \""))));
+        }
+    }
+    return in_sequence(std::move(edits));
+}
+
+Result<Plan> plan(Environment& env, const AddVolumeRequest& request) {
+    const site::Topology topology = TRY(load_topology(env));
+    const Edit edit = TRY(adding_volume(topology, request));
+    return plan_rollout(env, {request.use_disks, edit});
+}
+
+Result<Plan> plan(Environment& env, const AddLunRequest& request) {
+    const site::Topology topology = TRY(load_topology(env));
+    if (is_continued(env,
+                     std::ranges::count(topology.luns, request.lun.name, &site::Lun::name) > 0)) {
+        return plan_rollout(env, {request.use_disks, unchanged});
+    }
+    site::Lun lun = TRY(or_bad_request(site::new_lun(topology, request.lun)));
+    lun = with_grant_volume(env, topology, lun);
+    if (lun.mirror.drbd == topology.drbd) {
+        lun.mirror.drbd.clear(); // it follows the cluster's
+    }
+    if (lun.mirror.secret_file.empty()) {
+        lun.mirror.secret_file = env.path(deploy::mirror_secret_file);
+    }
+    return plan_rollout(env,
+                        {request.use_disks, setting({"luns", lun.name}, config::to_text(lun))});
+}
+
+Result<Plan> plan(Environment& env, const GrowRequest& request) {
+    const site::Topology topology = TRY(load_topology(env));
+    const NamedDisk old = TRY(find_disk(topology, request.name));
+    TRY(check_not_grant_volume(old));
+    if (request.size_mib < old.volume->size_mib) {
+        return fail(ErrorKind::conflict, fmt::format("{} has {} MiB, and cannot be shrunk",
+                                                     request.name, old.volume->size_mib));
+    }
+    std::vector<std::string> path{"luns", old.lun->name, "size_mib"};
+    if (!old.volume->name.empty()) {
+        path.insert(path.end() - 1, {"volumes", old.volume->name});
+    }
+    const Edit edit = setting(path, std::to_string(request.size_mib));
+    const EditedTopology after = TRY(edit_topology(env, edit));
+    Plan result{
+        {{.node = env.node,
+          .name =
+              fmt::format("grow {} to {} MiB and notify its VMs", request.name, request.size_mib),
+          .run = [&env, after, request] { return grow_disk(env, after.topology, request.name); }},
+         commit_step(env, "update the topology", edit)}};
+    result.append(plan_distribution(env, after));
+    return result;
+}
+
+} // namespace twinsite::operations

@@ -1,0 +1,143 @@
+// Adds, replaces and removes nodes.
+#include "lib/operations/provision/stages.hpp"
+
+#include <twinsite/config/topology_file.hpp>
+#include <twinsite/operations/live.hpp>
+#include <twinsite/operations/rolling.hpp>
+#include <twinsite/site/site_map.hpp>
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+namespace twinsite::operations {
+
+namespace {
+
+Status check_other_node(const Environment& env, const site::Topology& topology,
+                        const std::string& name) {
+    if (topology.node(name) == nullptr) {
+        return fail(ErrorKind::invalid_config, "there is no node " + name);
+    }
+    return name == env.node ? fail(ErrorKind::conflict, "run this command on another node")
+                            : Status();
+}
+
+Status check_in_no_mirror(const site::Topology& topology, const std::string& name) {
+    for (const site::Lun& lun : topology.luns) {
+        if (lun.has_member(name)) {
+            return fail(
+                ErrorKind::conflict,
+                fmt::format("{} {} of {}: assign another node under that LUN's \"mirror\" first",
+                            name, lun.has_replica_on(name) ? "has a replica" : "is the tiebreaker",
+                            lun.name));
+        }
+    }
+    return {};
+}
+
+/// A node's ID defaults to its position in the file, and must not change while Corosync runs.
+Edit removing_nodes(const site::Topology& topology, const std::vector<std::string>& names) {
+    std::vector<Edit> edits;
+    std::uint32_t position = 0;
+    for (const site::Node& node : topology.nodes) {
+        if (std::ranges::count(names, node.name) > 0) {
+            edits.push_back(removing({"nodes", node.name}));
+        } else if (!node.remote && node.id != ++position) {
+            edits.push_back(setting({"nodes", node.name, "id"}, std::to_string(node.id)));
+        }
+    }
+    return in_sequence(std::move(edits));
+}
+
+deploy::Step node_purge(const Environment& env, const std::string& name, const char* from) {
+    return {env.node,
+            fmt::format("remove {} from {}", name, from),
+            {{"crm_node", "--force", "--remove", name}, {}, std::chrono::minutes(2)}};
+}
+
+Result<Plan> plan_departure(Environment& env, const site::Topology& topology,
+                            const std::vector<std::string>& names) {
+    for (const std::string& name : names) {
+        TRY(check_other_node(env, topology, name));
+        TRY(check_in_no_mirror(topology, name));
+    }
+    const Live live = TRY(read_cluster(env));
+    std::vector<std::string> known; // an earlier run may have removed some
+    Plan members;
+    Plan remote_nodes; // stopped last, because the cluster would reconnect
+    for (const std::string& name : names) {
+        const site::NodeState* state = live.state.node(name);
+        if (state != nullptr) {
+            known.push_back(name);
+        }
+        if (topology.node(name)->remote) {
+            add_commands(remote_nodes, env, {deploy::leaving_step(topology, name)});
+            remote_nodes.steps.back().run = [stop = remote_nodes.steps.back().run] {
+                const Status stopped = stop();
+                return stopped || stopped.error().kind == ErrorKind::unreachable ? Status()
+                                                                                 : stopped;
+            };
+        } else if (state != nullptr) {
+            if (state->online) {
+                add_commands(members, env, {deploy::leaving_step(topology, name)},
+                             Effect::destructive);
+            }
+            add_commands(members, env, {node_purge(env, name, "Pacemaker")});
+        }
+    }
+    members.append(
+        TRY(plan_removal(env, topology, removing_nodes(topology, names), std::move(remote_nodes))));
+    const ChangeOptions options{.wait = env.options.wait.value_or(std::chrono::minutes(10))};
+    Plan result =
+        TRY(known.empty() ? Plan() : plan_drain(env, topology, known, Service::none, options));
+    result.append(std::move(members));
+    return result;
+}
+
+} // namespace
+
+Result<Plan> plan(Environment& env, const AddNodesRequest& request) {
+    const site::Topology topology = TRY(load_topology(env));
+    std::vector<Edit> edits;
+    if (request.nodes.empty() ||
+        !is_continued(env, topology.node(request.nodes.front()) != nullptr)) {
+        const auto nodes = TRY(or_bad_request(site::new_nodes(topology, request.nodes)));
+        for (const site::Node& node : nodes) {
+            edits.push_back(setting({"nodes", node.name}, config::to_text(node)));
+        }
+    }
+    return plan_rollout(env, {.addition = in_sequence(std::move(edits))});
+}
+
+Result<Plan> plan(Environment& env, const ReplaceNodeRequest& request) {
+    const site::Topology topology = TRY(load_topology(env));
+    TRY(check_other_node(env, topology, request.name));
+    const Live live = TRY(read_cluster(env));
+    for (const site::LunEntry& entry : site::map_sites(topology, live.state).luns) {
+        if (entry.lun->has_replica_on(request.name) && entry.promoted_on.empty()) {
+            return fail(
+                ErrorKind::conflict,
+                fmt::format("{} is not promoted on any node, so the old disks of {} may have its "
+                            "newest data: keep them, and check \"twinsite status\"",
+                            entry.lun->name, request.name));
+        }
+    }
+    return plan_rollout(env, {request.use_disks});
+}
+
+Result<Plan> plan(Environment& env, const RemoveNodesRequest& request) {
+    const site::Topology topology = TRY(load_topology(env));
+    TRY(check_confirmation(request.names, request.confirm));
+    const bool removed = std::ranges::none_of(
+        request.names, [&](const std::string& name) { return topology.node(name) != nullptr; });
+    Plan result = TRY(is_continued(env, removed) ? finish_removal(env)
+                                                 : plan_departure(env, topology, request.names));
+    for (const std::string& name : request.names) {
+        // Until Corosync was reloaded, its node list brought the node back as a lost one.
+        add_commands(result, env, {node_purge(env, name, "the membership caches")});
+    }
+    return result;
+}
+
+} // namespace twinsite::operations

@@ -1,0 +1,185 @@
+// Removes a VM, a LUN or a volume permanently.
+#include "lib/operations/provision/stages.hpp"
+
+#include <twinsite/base/text.hpp>
+#include <twinsite/operations/disks/guests.hpp>
+#include <twinsite/operations/disks/running_copies.hpp>
+#include <twinsite/operations/disks/space.hpp>
+#include <twinsite/operations/disks/unused.hpp>
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+namespace twinsite::operations {
+
+namespace {
+
+/// A removal may stop resources, so it must not also apply what is pending for BEFORE.
+Status changes_nothing_else(Environment& env, const site::Topology& before,
+                            const site::Topology& after) {
+    const auto wanted = TRY(changes_by(env, after));
+    // This fails once a node has been removed from the cluster.
+    const auto pending = changes_by(env, before).value_or(std::vector<site::ConfigChange>());
+    const auto other =
+        std::find_first_of(pending.begin(), pending.end(), wanted.begin(), wanted.end());
+    return other == pending.end()
+               ? Status()
+               : fail(ErrorKind::conflict,
+                      fmt::format("the cluster differs from the topology in other respects too "
+                                  "({}); review \"twinsite plan\" and run \"twinsite apply\" first",
+                                  site::to_text(*other)));
+}
+
+/// Proves that DISKS, which point into TOPOLOGY, may be removed, and plans their deletion.
+Result<Plan> plan_data_deletion(Environment& env, const std::shared_ptr<site::Topology>& topology,
+                                const std::vector<NamedDisk>& disks, const RemoveRequest& request) {
+    TRY(prove_unused(env, *topology, disks));
+    if (!request.delete_data) {
+        return Plan();
+    }
+    TRY(prove_ours(env, disks));
+    std::vector<deploy::Step> commands;
+    for (const NamedDisk& disk : disks) {
+        std::ranges::move(deploy::deletion_steps(*topology, *disk.volume),
+                          std::back_inserter(commands));
+    }
+    const auto erase = [&env, topology, disks, commands]() -> Status {
+        TRY(prove_unused(env, *topology, disks)); // minutes may have passed
+        TRY(prove_ours(env, disks));
+        TRY(remove_backup_bases(env, disks));
+        return Machines(env, *topology).take(commands);
+    };
+    return Plan{{{.node = env.node,
+                  .name = "permanently delete the data of " + request.name,
+                  .effect = Effect::destructive,
+                  .details = command_lines(commands),
+                  .run = erase}}};
+}
+
+Status check_volume_removable(const site::Topology& topology, const NamedDisk& disk,
+                              const std::string& name) {
+    const site::Lun& lun = *disk.lun;
+    if (lun.volumes.size() == 1) {
+        return fail(ErrorKind::conflict,
+                    fmt::format("{0} is the only disk of {1}: \"twinsite lun remove {1}\"", name,
+                                lun.name));
+    }
+    TRY(check_not_grant_volume(disk));
+    TRY(site::may_change_volumes(lun));
+    for (const site::Vm& vm : topology.vms) {
+        if (vm.uses(lun, *disk.volume)) {
+            return fail(
+                ErrorKind::conflict,
+                std::ranges::count(vm.disks(), lun.name) > 0
+                    ? fmt::format("{} uses all of {}: name its volumes in the topology first",
+                                  vm.name, lun.name)
+                    : fmt::format("{} uses {}", vm.name, name));
+        }
+    }
+    return {};
+}
+
+Status detach_volume(Environment& env, site::Topology topology, const NamedDisk& disk) {
+    site::Lun& lun = *std::ranges::find(topology.luns, disk.lun->name, &site::Lun::name);
+    std::erase(lun.volumes, *disk.volume);
+    Machines machines(env, topology);
+    TRY(machines.collect_files());
+    machines.look(Machines::Scope::storage);
+    const auto copies = TRY(running_copies(machines, lun));
+    for (const deploy::Step& command : deploy::leaving_steps(lun, *disk.volume, copies)) {
+        Status done; // the target may need a moment to close the device
+        if (!poll_until(env.clock, env.deadline(std::chrono::minutes(1)), Milliseconds(2000),
+                        [&] { return (done = machines.take({command})).has_value(); })) {
+            return done;
+        }
+    }
+    return {};
+}
+
+} // namespace
+
+Status check_confirmation(const std::vector<std::string>& names,
+                          const std::vector<std::string>& confirm) {
+    return std::set(names.begin(), names.end()) == std::set(confirm.begin(), confirm.end())
+               ? Status()
+               : fail(ErrorKind::invalid_config,
+                      fmt::format("--confirm says {}, not {}", join(confirm, ", "),
+                                  join(names, ", ")));
+}
+
+Result<Plan> plan_removal(Environment& env, const site::Topology& before, const Edit& edit,
+                          Plan clean_up) {
+    const EditedTopology after = TRY(edit_topology(env, edit));
+    if (after.topology.nodes.size() == before.nodes.size()) { // nodes are drained first
+        preview_apply(env, after.topology);
+    }
+    Step apply = apply_step(env, after.topology, true);
+    apply.name = "stop and remove the cluster resources";
+    apply.effect = Effect::destructive;
+    apply.run = [&env, before, after, run = apply.run] {
+        return changes_nothing_else(env, before, after.topology).and_then(run);
+    };
+    Plan result{{std::move(apply)}};
+    result.append(std::move(clean_up));
+    result.add(commit_step(env, "update the topology", edit));
+    result.append(plan_distribution(env, after));
+    const auto alone = changes_nothing_else(env, before, after.topology);
+    if (!alone && (!result.refusal || alone.error().source == ErrorSource::cluster)) {
+        result.refusal = alone.error();
+    }
+    return result;
+}
+
+Result<Plan> plan(Environment& env, const RemoveVmRequest& request) {
+    TRY(or_bad_request(check_confirmation({request.name}, {request.confirm})));
+    const site::Topology topology = TRY(load_topology(env));
+    if (is_continued(env, !find_vm(topology, request.name))) {
+        return finish_removal(env);
+    }
+    return plan_removal(env, topology, removing({"vms", request.name}));
+}
+
+Result<Plan> plan(Environment& env, const RemoveLunRequest& request) {
+    TRY(or_bad_request(check_confirmation({request.name}, {request.confirm})));
+    const auto topology = std::make_shared<site::Topology>(TRY(load_topology(env)));
+    const auto lun = std::ranges::find(topology->luns, request.name, &site::Lun::name);
+    if (lun == topology->luns.end()) {
+        return is_continued(env, true) ? Result<Plan>(finish_removal(env))
+                                       : bad_request("there is no LUN " + request.name);
+    }
+    Plan clean_up;
+    for (const std::string& member : lun->members()) {
+        add_commands(clean_up, env,
+                     {{member,
+                       "remove the DRBD configuration of " + lun->name,
+                       {{"rm", "-f", "--", fmt::format("/etc/drbd.d/{}.res", lun->name)}, {}}}});
+    }
+    std::vector<NamedDisk> disks;
+    disks.reserve(lun->volumes.size());
+    for (const site::Volume& volume : lun->volumes) {
+        disks.push_back({&*lun, &volume});
+    }
+    clean_up.append(TRY(plan_data_deletion(env, topology, disks, request)));
+    return plan_removal(env, *topology, removing({"luns", lun->name}), std::move(clean_up));
+}
+
+Result<Plan> plan(Environment& env, const RemoveVolumeRequest& request) {
+    TRY(or_bad_request(check_confirmation({request.name}, {request.confirm})));
+    const auto topology = std::make_shared<site::Topology>(TRY(load_topology(env)));
+    if (is_continued(env, !find_disk(*topology, request.name))) {
+        return finish_removal(env);
+    }
+    const NamedDisk disk = TRY(find_disk(*topology, request.name));
+    TRY(check_volume_removable(*topology, disk, request.name));
+    Plan clean_up{
+        {{.node = env.node,
+          .name = fmt::format("detach {} from its mirror", request.name),
+          .run = [&env, topology, disk] { return detach_volume(env, *topology, disk); }}}};
+    clean_up.append(TRY(plan_data_deletion(env, topology, {disk}, request)));
+    return plan_removal(env, *topology,
+                        removing({"luns", disk.lun->name, "volumes", disk.volume->name}),
+                        std::move(clean_up));
+}
+
+} // namespace twinsite::operations

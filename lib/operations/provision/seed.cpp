@@ -1,0 +1,81 @@
+// The image from which cloud-init's NoCloud data source configures a guest.
+#include "lib/operations/provision/vm_design.hpp"
+
+#include <twinsite/base/file.hpp>
+#include <twinsite/base/text.hpp>
+#include <twinsite/deploy/node_files.hpp>
+#include <twinsite/process/command.hpp>
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <nlohmann/json.hpp>
+
+namespace twinsite::operations {
+
+namespace {
+
+/// Two such files fit into an image that can still be copied to the nodes.
+constexpr std::size_t largest_seed_file = default_file_limit / 4;
+
+Result<std::vector<std::string>> read_public_keys(const std::string& path) {
+    std::string text = TRY(read_input(path, largest_seed_file));
+    if (constexpr std::string_view byte_order_mark = "\xef\xbb\xbf";
+        text.starts_with(byte_order_mark)) {
+        text.erase(0, byte_order_mark.size());
+    }
+    std::vector<std::string> keys;
+    for (const std::string& line : split(text, "\r\n")) {
+        if (!trim(line).empty() && !trim(line).starts_with('#')) {
+            keys.push_back(one_line(trim(line), line.size()));
+        }
+    }
+    // The key follows its type, and begins with the length of that name in base64.
+    if (keys.empty() || std::ranges::any_of(keys, [](const std::string& key) {
+            return key.find(" AAAA") == std::string::npos;
+        })) {
+        return fail(ErrorKind::invalid_config,
+                    fmt::format("{} is not an OpenSSH public key; give --ssh-key a file such as "
+                                "id_ed25519.pub",
+                                one_line(path)));
+    }
+    return keys;
+}
+
+} // namespace
+
+Result<std::string> make_seed_image(Environment& env, const CloudInitFiles& files,
+                                    const std::string& host_name, const std::string& instance_id) {
+    // JSON is YAML. With the keys in the metadata, the user data need not be modified.
+    nlohmann::ordered_json metadata{{"instance-id", instance_id}, {"local-hostname", host_name}};
+    for (const std::string& path : files.ssh_keys) {
+        const auto keys = TRY(read_public_keys(path));
+        for (const std::string& key : keys) {
+            metadata["public-keys"].push_back(key);
+        }
+    }
+    std::map<std::string, std::string> contents{{"meta-data", metadata.dump(2) + "\n"},
+                                                {"user-data", "#cloud-config\n{}\n"}};
+    if (!files.user_data.empty()) {
+        contents["user-data"] = TRY(read_input(files.user_data, largest_seed_file));
+    }
+    if (!files.network_config.empty()) {
+        contents["network-config"] = TRY(read_input(files.network_config, largest_seed_file));
+    }
+    process::Command command{
+        .argv = {"xorriso", "-as", "mkisofs", "-quiet", "-no-pad", "-J", "-R", "-V", "cidata"},
+        .input = {},
+        .environment = {}};
+    const auto directory = env.path("/run/twinsite-seed." + deploy::random_hex(8));
+    auto image = make_state_folder(directory).and_then([&]() -> Result<std::string> {
+        for (const auto& [name, content] : contents) {
+            TRY(replace_file(command.argv.emplace_back(directory / name), content, 0600));
+        }
+        return env.commands.run_ok(command, env.deadline(std::chrono::minutes(2)));
+    });
+    std::error_code harmless; // /run is emptied at the next boot
+    std::filesystem::remove_all(directory, harmless);
+    return image;
+}
+
+} // namespace twinsite::operations

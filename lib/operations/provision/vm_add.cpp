@@ -1,0 +1,207 @@
+// `vm add`: check, create the volume, import the image, and only then define the VM. Until that
+// step, neither the topology nor the cluster has a VM that could start on a partial disk.
+#include "lib/operations/provision/vm_design.hpp"
+
+#include <twinsite/base/text.hpp>
+#include <twinsite/config/topology_file.hpp>
+#include <twinsite/operations/disks/guests.hpp>
+#include <twinsite/operations/disks/space.hpp>
+#include <twinsite/operations/grants.hpp>
+#include <twinsite/site/domain.hpp>
+
+#include <fmt/format.h>
+
+namespace twinsite::operations {
+
+namespace {
+
+/// An empty file that exists on every node while VOLUME holds part of an image.
+std::string import_marker(const std::string& volume,
+                          const std::string& beside = default_topology_file) {
+    return fmt::format("{}.importing.{}", beside, join(split(volume, "/"), "+"));
+}
+
+Status set_import_marker(Environment& env, const VmDesign& design, bool present) {
+    deploy::Errand request;
+    if (present) {
+        request.write = {{import_marker(design.disk), ""}};
+    } else {
+        request.run = {{"rm", "-f", "--", import_marker(design.disk),
+                        import_marker(design.disk, env.topology_file)},
+                       {}};
+    }
+    const auto answers = TRY(ask_all(env, design.storage.topology.members(), request));
+    for (const auto& [node, answer] : answers) {
+        if (!answer.output.ok()) {
+            return fail(ErrorKind::internal, node + ": " + answer.output.error_text());
+        }
+    }
+    return {};
+}
+
+Status check_no_partial_image(Environment& env, const site::Topology& topology,
+                              const std::string& volume) {
+    deploy::Errand request;
+    // Earlier releases put the marker beside the file of --topology.
+    request.run = {
+        {"test", "-e", import_marker(volume), "-o", "-e", import_marker(volume, env.topology_file)},
+        {}};
+    const auto answers = TRY(ask_all(env, topology.members(), request));
+    for (const auto& [node, answer] : answers) {
+        if (answer.output.exit_code != 1) {
+            return fail(
+                ErrorKind::conflict,
+                fmt::format(
+                    "an import into {} was interrupted, according to {}; repeat it with --image, "
+                    "or delete {} on all nodes if the volume has been rewritten since",
+                    volume, node, import_marker(volume)));
+        }
+    }
+    return {};
+}
+
+/// A deployment would reattach the disks that `volume remove` has kept, with their data.
+Status check_no_leftover_disks(Environment& env, const VmDesign& design) {
+    const NamedDisk disk = TRY(find_disk(design.storage.topology, design.disk));
+    NodeSessions nodes(env);
+    const auto replicas = TRY(replica_space(nodes, *disk.volume));
+    for (const ReplicaSpace& replica : replicas) {
+        if (replica.lvm.find(replica.disk) != nullptr ||
+            replica.node->execute({"test", "-e", replica.disk})) {
+            return fail(
+                ErrorKind::conflict,
+                fmt::format("{} already exists on {} and may hold data; choose another name, "
+                            "or reattach it with \"twinsite volume add\" and use --lun {}",
+                            replica.disk, replica.node->name(), design.disk));
+        }
+    }
+    return {};
+}
+
+Status check_vm_volumes(Environment& env, const VmDesign& design) {
+    const site::Topology& topology = design.storage.topology;
+    TRY(design.volume == VmDesign::Volume::to_create ? check_no_leftover_disks(env, design)
+                                                     : Status());
+    const bool exists = design.volume == VmDesign::Volume::existing;
+    for (const site::DomainDisk& disk : site::domain_disks(topology, design.guest.domain)) {
+        if (disk.volume != nullptr && (disk.place != design.disk || (exists && !design.image))) {
+            TRY(check_no_partial_image(env, topology, disk.place));
+        }
+    }
+    if (!design.image) {
+        return {};
+    }
+    NamedDisk disk = TRY(find_disk(topology, design.disk));
+    if (disk.lun->converged() && !disk.lun->has_replica_on(env.node)) {
+        return fail(ErrorKind::conflict,
+                    fmt::format("this host has no replica of {}; run the command on {}",
+                                design.disk, disk.lun->replicas().front().node));
+    }
+    TRY(check_pool_space(env, topology, *disk.volume, design.image->data_bytes));
+    if (!exists && disk.lun->has_grants()) { // its only volume may be the hidden grant record
+        return grant_reader(env, *disk.lun).map([](const std::string&) {});
+    }
+    if (!exists) {
+        disk.volume = &disk.lun->volumes.front(); // shows that the target is reachable
+        return probe_volume(env, disk, design.guest.vm.name, false).map([](std::int64_t) {});
+    }
+    disk = TRY(find_unused(env, topology, design.disk));
+    return check_image_fits(*design.image, disk,
+                            TRY(probe_volume(env, disk, design.guest.vm.name, false)));
+}
+
+Status import_image(Environment& env, const VmDesign& design, const SourceImage& image) {
+    const std::string& vm = design.guest.vm.name;
+    const NamedDisk disk = TRY(find_disk(design.storage.topology, design.disk));
+    if (design.volume != VmDesign::Volume::existing) {
+        const std::int64_t capacity = TRY(probe_volume(env, disk, vm, true));
+        TRY(check_image_fits(image, disk, capacity));
+    }
+    TRY(check_space(env, disk, image.data_bytes));
+    TRY(set_import_marker(env, design, true));
+    const bool is_zero = design.volume == VmDesign::Volume::to_create ||
+                         TRY(discard_volume(env, design.storage.topology, disk));
+    TRY(is_zero ? Status() : check_space(env, disk, image.bytes));
+    return write_image(env, image, disk, vm, is_zero);
+}
+
+/// The steps after which the VM's first disk has its contents.
+Result<Plan> plan_vm_storage(Environment& env, const VmDesign& design) {
+    TRY(check_vm_volumes(env, design));
+    Plan result =
+        TRY(plan_nodes(env, design.storage, {{}, design.add_volume, {design.guest}})).plan;
+    const bool is_new = design.volume == VmDesign::Volume::to_create;
+    if (design.volume != VmDesign::Volume::existing) {
+        const NamedDisk disk = TRY(find_disk(design.storage.topology, design.disk));
+        env.reporter.note(fmt::format("New volume {}: {} MiB{}", design.disk, disk.volume->size_mib,
+                                      design.image ? "" : ", empty"));
+        result.add(apply_step(env, design.storage.topology));
+        result.steps.back().name = "export " + design.disk;
+    }
+    if (design.image) {
+        const NamedDisk disk = TRY(find_disk(design.storage.topology, design.disk));
+        const std::string path = one_line(design.image->path);
+        result.add({.node = env.node,
+                    .name = fmt::format("import {} into {}", path, design.disk),
+                    .effect = is_new ? Effect::change : Effect::destructive,
+                    .details = {fmt::format(
+                        "{}$ qemu-img convert -n {} {}{}", env.node, path, volume_location(disk),
+                        is_new ? "" : "  # overwrites all data on " + design.disk)},
+                    .run = [&env, design, image = *design.image] {
+                        return import_image(env, design, image);
+                    }});
+    }
+    return result;
+}
+
+/// Writes the files on this host, from where they are distributed.
+Step definition_step(Environment& env, const VmDesign& design, const Edit& add_vm) {
+    Step step = commit_step(env, "define VM " + design.guest.vm.name, add_vm);
+    step.run = [&env, design, commit = step.run]() -> Status {
+        TRY(set_import_marker(env, design, false));
+        deploy::Errand request;
+        for (const auto& [path, content] : design.files) {
+            request.write.push_back({path, content, 0600, {}, deploy::Origin::copied});
+        }
+        return env.remote.ask_one(env.node, request, std::chrono::minutes(1))
+            .and_then([&](const deploy::Answer&) { return commit(); });
+    };
+    return step;
+}
+
+} // namespace
+
+Result<Plan> plan(Environment& env, const AddVmRequest& request) {
+    const site::Topology topology = TRY(load_topology(env));
+    if (is_continued(env, find_vm(topology, request.vm.name).has_value())) {
+        return plan_rollout(env, {.addition = unchanged});
+    }
+    auto design = design_vm(env, topology, request);
+    if (!design) {
+        return design.error().kind == ErrorKind::unreachable ? fail(design.error())
+                                                             : bad_request(design.error());
+    }
+    site::Vm& vm = design->guest.vm;
+    const Edit add_vm = setting({"vms", vm.name}, config::to_text(vm));
+    const auto complete = TRY(edit_topology(env, in_sequence({design->add_volume, add_vm})));
+    vm = *TRY(find_vm(complete.topology, vm.name)); // with its volumes resolved
+    TRY(or_bad_request(check_designed_vm(env, *design)));
+    env.reporter.note(fmt::format("VM {}: site {}, {} MiB of memory, {} vCPU{}", vm.name, vm.home,
+                                  vm.memory_mib, std::max<std::int64_t>(vm.cpus, 1),
+                                  vm.cpus > 1 ? "s" : ""));
+    Plan result = TRY(plan_vm_storage(env, *design));
+    if (const auto findings = check_host_cpus(env, topology, {design->guest})) {
+        report_advice(env, *findings);
+    } else {
+        env.reporter.warning("notice: CPU models not compared: " + findings.error().message);
+    }
+    result.add(definition_step(env, *design, add_vm));
+    result.append(plan_distribution(env, complete, design->files));
+    result.append(plan_chap_secrets(env, complete.topology, {design->guest}));
+    preview_apply(env, complete.topology);
+    result.add(apply_step(env, complete.topology));
+    result.add(verification_step(env, complete.topology));
+    return result;
+}
+
+} // namespace twinsite::operations
