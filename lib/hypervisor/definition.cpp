@@ -2,6 +2,7 @@
 
 #include <twinsite/base/text.hpp>
 #include <twinsite/hypervisor/definition.hpp>
+#include <twinsite/initiator/connection.hpp>
 
 #include <fmt/format.h>
 
@@ -280,7 +281,7 @@ Result<DomainIdentity> parse_identity(std::string_view xml) {
 }
 
 std::string usual_initiator(const DomainIdentity& identity) {
-    return "iqn.2008-11.org.linux-kvm:" + (identity.uuid.empty() ? identity.name : identity.uuid);
+    return initiator::qemu_default_name(identity.uuid, identity.name);
 }
 
 bool share_storage(const Definition& a, const Definition& b) {

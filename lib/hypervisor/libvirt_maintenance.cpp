@@ -131,6 +131,31 @@ Status Libvirt::restore(const std::filesystem::path& file, const Deadline& deadl
     });
 }
 
+Result<std::string> Libvirt::saved_description(const std::filesystem::path& file,
+                                               const Deadline& deadline) {
+    return implementation_->connection.call<std::string>(
+        deadline, [file](virConnectPtr open) -> Result<std::string> {
+            const CText text(
+                virDomainSaveImageGetXMLDesc(open, file.c_str(), VIR_DOMAIN_SAVE_IMAGE_XML_SECURE));
+            if (!text) {
+                return fail(last_error("saved state " + file.string()));
+            }
+            return std::string(text.get());
+        });
+}
+
+Status Libvirt::restore_as(const std::filesystem::path& file, const std::string& xml,
+                           const Deadline& deadline) {
+    return implementation_->connection.call<void>(
+        deadline, [file, xml](virConnectPtr open) -> Status {
+            if (virDomainRestoreFlags(open, file.c_str(), xml.c_str(), VIR_DOMAIN_SAVE_PAUSED) !=
+                0) {
+                return fail(last_error("restore from " + file.string()));
+            }
+            return {};
+        });
+}
+
 Status Libvirt::revert(const DomainIdentity& identity, const std::string& snapshot,
                        const Deadline& deadline) {
     const std::string what = "snapshot " + snapshot;

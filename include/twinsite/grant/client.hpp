@@ -21,7 +21,7 @@ struct Endpoint {
 
 enum class Verb {
     list,    ///< the owner's grants and all on the claimed LUNs; everything without an owner
-    verify,  ///< repair the record and the ACLs if they differ from the grants in force
+    verify,  ///< repair the ACLs if they differ from the record
     acquire, ///< a new instance: new names, and the owner's earlier grants are revoked
     extend,  ///< new names for further volumes; the owner keeps its other grants
     adopt,   ///< register the names of a running instance, unless it has a successor
@@ -74,6 +74,10 @@ private:
 Result<Reply> ask_with_retries(Client& client, const Endpoint& endpoint, const Request& request,
                                Clock& clock, const Deadline& deadline);
 
+/// PROBLEM, followed by the command that repairs the record.
+std::string with_recovery_hint(std::string_view problem);
+
+/// Error permission.
 Result<std::string> read_key(const std::string& file);
 
 /// The initiator name that may read every volume of the target IQN, and write none.

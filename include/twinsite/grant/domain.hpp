@@ -31,12 +31,21 @@ Result<std::vector<Holding>> holdings_of(std::string_view xml, const Targets& ta
 Result<std::string> acquire_for_domain(Client& client, std::string_view xml, const Targets& targets,
                                        Clock& clock, const Deadline& deadline);
 
+/// The same for XML that describes a further device of the running DOMAIN.
+Result<std::string> acquire_for_device(Client& client, std::string_view xml,
+                                       const std::string& domain, const Targets& targets,
+                                       const TimeLimit& limit);
+
+/// Begins the message of a failed acquisition, and so the exit reason of that start.
+inline constexpr std::string_view refusal_prefix = "no grant: ";
+
 /// XML without issued names, for storing it.
 Result<std::string> without_issued_names(std::string_view xml);
 
 struct Verdict {
     Standing standing = Standing::held;
-    std::string reason{}; ///< "" if held
+    std::string reason{};         ///< "" if held
+    bool record_unusable = false; ///< a restart would not get a grant either
 };
 
 /// Compares HOLDING with the reply to a list request; pure.

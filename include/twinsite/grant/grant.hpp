@@ -21,6 +21,8 @@ enum class Access {
     read,   ///< compatible with every claim
 };
 
+std::string_view to_string(Access access);
+
 /// What one disk needs of a target.
 struct Claim {
     std::uint64_t lun = 0;

@@ -182,6 +182,16 @@ public:
                         const Deadline& deadline) = 0;
     /// Bring a saved guest back, paused like Hypervisor::create. The file stays.
     virtual Status restore(const std::filesystem::path& file, const Deadline& deadline) = 0;
+    /// The domain XML in a saved state.
+    virtual Result<std::string> saved_description(const std::filesystem::path& /*file*/,
+                                                  const Deadline& /*deadline*/) {
+        return fail(ErrorKind::not_installed, "this hypervisor cannot read a saved state");
+    }
+    /// Like restore(), with XML that differs from the saved one only in what the guest cannot see.
+    virtual Status restore_as(const std::filesystem::path& /*file*/, const std::string& /*xml*/,
+                              const Deadline& /*deadline*/) {
+        return fail(ErrorKind::not_installed, "this hypervisor cannot modify a saved state");
+    }
     /// Bring a defined domain back from one of its snapshots, paused like Hypervisor::create.
     virtual Status revert(const DomainIdentity& identity, const std::string& snapshot,
                           const Deadline& deadline) = 0;

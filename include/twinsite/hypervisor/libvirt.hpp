@@ -54,6 +54,10 @@ public:
     Status save(const DomainIdentity& identity, const std::filesystem::path& file,
                 const Deadline& deadline) override;
     Status restore(const std::filesystem::path& file, const Deadline& deadline) override;
+    Result<std::string> saved_description(const std::filesystem::path& file,
+                                          const Deadline& deadline) override;
+    Status restore_as(const std::filesystem::path& file, const std::string& xml,
+                      const Deadline& deadline) override;
     Status revert(const DomainIdentity& identity, const std::string& snapshot,
                   const Deadline& deadline) override;
     Status activate_network(const std::string& name, const Deadline& deadline) override;
