@@ -1,5 +1,6 @@
 #include "agents/iscsi-target/settings.hpp"
 
+#include <twinsite/grant/grant.hpp>
 #include <twinsite/target/specification.hpp>
 
 namespace twinsite::iscsi_target {
@@ -107,6 +108,43 @@ std::vector<Parameter> who_may_log_in() {
     };
 }
 
+std::vector<Parameter> grant_parameters() {
+    return {
+        {.name = "grant_lun",
+         .type = Type::integer,
+         .shortdesc = "LUN that stores the grant record",
+         .longdesc =
+             "Enables volume grants: the target admits only the newest instance of each virtual "
+             "machine. The LUN must be listed in luns, belong to the same DRBD resource as the "
+             "others, have 2 to 256 MiB, and initially contain only zeros. Requires "
+             "implementation=lio, and grant_targets on each ocf:twinsite:vm resource.",
+         .high = target::highest_lun},
+        {.name = "grant_enforce",
+         .type = Type::boolean,
+         .shortdesc = "Admit only initiators with a grant",
+         .longdesc = "If false, grants are recorded but not required. Use this to enable grants "
+                     "while virtual machines are running.",
+         .default_value = "true"},
+        {.name = "external_luns",
+         .shortdesc = "LUNs that need no grant",
+         .longdesc = "Space-separated list of LUN numbers. When grants are enforced, "
+                     "allowed_initiators applies only to these LUNs."},
+        {.name = "grant_port",
+         .type = Type::integer,
+         .shortdesc = "TCP port of the grant service",
+         .longdesc = "The service listens on the address of each portal. Targets that share an "
+                     "address need different ports.",
+         .default_value = std::to_string(grant::default_port),
+         .low = 1,
+         .high = 65535},
+        {.name = "grant_key_file",
+         .shortdesc = "File with the key for grant requests",
+         .longdesc = "The first line is the key: at least 32 characters, the same on all nodes. "
+                     "The file must be readable only by its owner.",
+         .default_value = grant::default_key_file},
+    };
+}
+
 /// Unset leaves the implementation's own default, and then monitor does not look at it.
 Parameter emulation(std::string name, std::string what) {
     return {.name = std::move(name),
@@ -193,7 +231,8 @@ const ocf::Description& description() {
                         {.name = "monitor", .timeout = 30, .interval = 60, .depth = 10},
                         {.name = "reload-agent", .timeout = 40},
                         {.name = "validate-all", .timeout = 20}}};
-        for (const auto& group : {who_may_log_in(), what_it_looks_like(), how_it_behaves()}) {
+        for (const auto& group :
+             {who_may_log_in(), grant_parameters(), what_it_looks_like(), how_it_behaves()}) {
             made.parameters.insert(made.parameters.end(), group.begin(), group.end());
         }
         return made;

@@ -1,4 +1,5 @@
 #include "agents/iscsi-target/engine_choice.hpp"
+#include "agents/iscsi-target/grant_service.hpp"
 #include "agents/iscsi-target/settings.hpp"
 #include "agents/iscsi-target/target_agent.hpp"
 #include "agents/iscsi-target/worker.hpp"
@@ -60,6 +61,7 @@ struct Assembly {
     iscsi_target::LoginCheck network;
     iscsi_target::SystemLocalAddresses addresses;
     iscsi_target::LocalBackingWatch backing{run_directory, inspector};
+    iscsi_target::GrantService grants{request, run_directory, tree, clock};
 };
 
 /// Whether ENGINE runs on this node; what does not run exports nothing. What cannot be told counts
@@ -99,8 +101,12 @@ bool free_mirrors(Assembly& assembly, const target::Specification& wanted) {
 
 /// Run ACTION here: it changes nothing.
 ocf::Outcome look(Assembly& assembly, ocf::Outcome (TargetAgent::*action)()) {
-    TargetAgent agent(assembly.request, {engine(assembly), assembly.network, assembly.addresses,
-                                         assembly.backing, [](const std::string&) {}});
+    TargetAgent agent(assembly.request, {.engine = engine(assembly),
+                                         .network = assembly.network,
+                                         .addresses = assembly.addresses,
+                                         .backing = assembly.backing,
+                                         .progress = [](const std::string&) {},
+                                         .grants = &assembly.grants});
     return (agent.*action)();
 }
 
@@ -130,7 +136,8 @@ ocf::Outcome change(Assembly& assembly, ocf::Outcome (TargetAgent::*action)()) {
         assembly.request,
         {engine(assembly), assembly.network, assembly.addresses, assembly.backing,
          [&](const std::string& step) { files->note(step); },
-         [&](const target::Specification& wanted) { return free_mirrors(assembly, wanted); }});
+         [&](const target::Specification& wanted) { return free_mirrors(assembly, wanted); },
+         &assembly.grants});
     const bool explicitly = assembly.request.values.is_set("implementation");
     const iscsi_target::EngineNote note(run_directory, assembly.request.values.text("iqn"));
     if (explicitly && assembly.request.action == "start") {

@@ -1,5 +1,7 @@
 #include "agents/iscsi-target/settings.hpp"
 
+#include "agents/iscsi-target/grant_access.hpp"
+
 #include <twinsite/base/file.hpp>
 #include <twinsite/base/text.hpp>
 #include <twinsite/target/specification.hpp>
@@ -182,6 +184,10 @@ Result<Specification> specification_of(const ocf::Values& values) {
     });
     if (!status) {
         return fail(status.error());
+    }
+    const auto grants = TRY(grant_settings_of(values, made));
+    if (grants.enabled() && (grants.policy.enforced || !made.initiators.empty())) {
+        made.access.emplace();
     }
     return made;
 }

@@ -1,5 +1,6 @@
 #include "agents/iscsi-target/target_agent.hpp"
 
+#include "agents/iscsi-target/grant_service.hpp"
 #include "agents/iscsi-target/settings.hpp"
 
 #include <twinsite/base/text.hpp>
@@ -86,8 +87,14 @@ Outcome TargetAgent::judge(const target::Specification& wanted, const target::Ex
         return Outcome::of(ExitCode::degraded, secrets.error().message);
     }
     const auto unreachable = absent(wanted);
+    if (const auto served = serve_grants(wanted); !served) {
+        return Outcome::of(ExitCode::degraded, unreachable.empty()
+                                                   ? served.error().message
+                                                   : absence_of(unreachable.front()));
+    }
     if (request_.check_level >= 10) {
-        target::Specification reachable = wanted;
+        target::Specification reachable =
+            adapters_.grants != nullptr ? adapters_.grants->as_reader(wanted) : wanted;
         std::erase_if(reachable.portals, [&](const target::Portal& portal) {
             return std::find(unreachable.begin(), unreachable.end(), portal) != unreachable.end();
         });
@@ -149,7 +156,7 @@ Outcome TargetAgent::start() {
     const auto before = adapters_.engine.observe(*wanted);
     if (before && before->presence == Presence::ours &&
         target::differences(*wanted, *before).empty()) {
-        return Outcome::ok();
+        return serving(*wanted);
     }
     if (auto started = export_luns(*wanted); !started) {
         return Outcome::of(started.error());
@@ -178,10 +185,26 @@ Outcome TargetAgent::start() {
     for (const target::Portal& portal : absent(*wanted)) {
         log::warning("{}; initiators cannot connect until it is added", absence_of(portal));
     }
+    return serving(*wanted);
+}
+
+Status TargetAgent::serve_grants(const target::Specification& wanted) {
+    return adapters_.grants != nullptr ? adapters_.grants->keep_running(wanted) : Status();
+}
+
+Outcome TargetAgent::serving(const target::Specification& wanted) {
+    if (const auto served = serve_grants(wanted); !served) {
+        log::error("{}", served.error().message);
+    }
     return Outcome::ok();
 }
 
-Status TargetAgent::export_luns(const target::Specification& wanted) {
+Status TargetAgent::export_luns(target::Specification wanted) {
+    if (adapters_.grants != nullptr) {
+        adapters_.progress("reading the grant record");
+        TRY(adapters_.grants->stop());
+        TRY(adapters_.grants->load_access(wanted));
+    }
     constexpr int tries = 3; // they may be at it still
     Status started;
     for (int i = 0; i < tries; ++i) {
@@ -210,6 +233,10 @@ Outcome TargetAgent::reload() {
     if (before->presence != Presence::ours) {
         return Outcome::of(ExitCode::not_running, "the target is not running");
     }
+    if (const auto ended = adapters_.grants != nullptr ? adapters_.grants->interrupt() : Status();
+        !ended) {
+        return Outcome::of(ended.error());
+    }
     static_cast<void>(adapters_.free_mirrors(target::missing_luns(*wanted, *before)));
     if (const auto changed = adapters_.engine.change_luns(*wanted, *before, adapters_.progress);
         !changed) {
@@ -224,7 +251,7 @@ Outcome TargetAgent::reload() {
         return differs(all);
     }
     adapters_.backing.remember(*wanted);
-    return Outcome::ok();
+    return serving(*wanted);
 }
 
 Outcome TargetAgent::undone(const std::string& iqn, Outcome failure) {
@@ -240,6 +267,12 @@ Outcome TargetAgent::stop() {
         // start refuses it, so nothing runs under it; an error would cost every node its power.
         log::warning("nothing to stop: parameter iqn: {}", valid.error().message);
         return Outcome::ok();
+    }
+    if (adapters_.grants != nullptr) {
+        adapters_.progress("stopping the grant service");
+        if (const auto ended = adapters_.grants->stop(); !ended) {
+            return Outcome::of(ended.error());
+        }
     }
     return ocf::outcome_of(adapters_.engine.stop(iqn, adapters_.progress));
 }

@@ -11,6 +11,8 @@
 
 namespace twinsite::iscsi_target {
 
+class GrantService;
+
 /// What the agent works with; all of it outlives the agent.
 struct Adapters {
     target::Engine& engine;
@@ -21,6 +23,7 @@ struct Adapters {
     /// Take away what is mapped on a LUN's mirror though nobody uses it; whether there was any.
     std::function<bool(const target::Specification&)> free_mirrors =
         [](const target::Specification&) { return false; };
+    const GrantService* grants = nullptr; ///< without it, no grant is issued or honored
 };
 
 class TargetAgent {
@@ -48,7 +51,13 @@ private:
     std::string warning(const target::Specification& wanted, const target::Exported& found);
 
     /// LVM and multipathd may map what they find on a mirror as soon as it is promoted.
-    Status export_luns(const target::Specification& wanted);
+    Status export_luns(target::Specification wanted);
+
+    /// Error: why the target cannot issue grants.
+    Status serve_grants(const target::Specification& wanted);
+    /// Completes a start or reload. Running guests need no grant service, so its failure is left to
+    /// the monitor.
+    ocf::Outcome serving(const target::Specification& wanted);
 
     /// FAILURE, after what start made is gone: initiators must not reach it.
     ocf::Outcome undone(const std::string& iqn, ocf::Outcome failure);

@@ -129,13 +129,8 @@ void compare_initiator(Sentences& sentences, const Specification& wanted,
     }
 }
 
-void compare_access(Sentences& sentences, const Specification& wanted, const Exported& found) {
-    const bool open = wanted.initiators.empty();
-    const bool with_password = wanted.passwords_known && found.passwords_visible;
-    if (found.open_to_all != open) {
-        sentences.add("{}", open ? "login is restricted, but should be open to all initiators"
-                                 : "login is open to all initiators, but should be restricted");
-    }
+void compare_acls(Sentences& sentences, const Specification& wanted, const Exported& found,
+                  bool with_password) {
     for (const Initiator& initiator : wanted.initiators) {
         const auto there = std::find_if(
             found.initiators.begin(), found.initiators.end(),
@@ -153,8 +148,20 @@ void compare_access(Sentences& sentences, const Specification& wanted, const Exp
             sentences.add("initiator {} is in the ACL and should not be", printable(extra.name));
         }
     }
-    if (open && (!same(wanted.incoming, found.incoming, with_password) ||
-                 !same(wanted.outgoing, found.outgoing, with_password))) {
+}
+
+void compare_access(Sentences& sentences, const Specification& wanted, const Exported& found) {
+    const bool open = wanted.open_to_all();
+    const bool with_password = wanted.passwords_known && found.passwords_visible;
+    if (found.open_to_all != open) {
+        sentences.add("{}", open ? "login is restricted, but should be open to all initiators"
+                                 : "login is open to all initiators, but should be restricted");
+    }
+    if (!wanted.access) {
+        compare_acls(sentences, wanted, found, with_password);
+    }
+    if ((open || wanted.access) && (!same(wanted.incoming, found.incoming, with_password) ||
+                                    !same(wanted.outgoing, found.outgoing, with_password))) {
         sentences.add("the target's CHAP credentials differ");
     }
 }

@@ -1,5 +1,7 @@
+#include <twinsite/base/input_text.hpp>
 #include <twinsite/base/scsi_identity.hpp>
 #include <twinsite/base/text.hpp>
+#include <twinsite/base/value_rules.hpp>
 #include <twinsite/target/specification.hpp>
 
 #include <arpa/inet.h>
@@ -13,21 +15,10 @@ namespace twinsite::target {
 
 namespace {
 
-constexpr std::size_t longest_name = 223; // RFC 7143, 4.2.7.1
-constexpr std::size_t longest_secret = 255;
 constexpr std::size_t longest_path = 490; // LIO: SE_UDEV_PATH_LEN and FD_MAX_DEV_NAME, less "\n"
 
 bool printable_only(std::string_view text) {
     return std::all_of(text.begin(), text.end(), [](char c) { return c > 0x20 && c < 0x7f; });
-}
-
-bool name_character(char c) {
-    return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '-' ||
-           c == '.' || c == ':' || c == '_';
-}
-
-bool initiator_character(char c) {
-    return c > 0x20 && c < 0x7f && c != '/' && c != ',';
 }
 
 Error bad(std::string message) {
@@ -47,20 +38,8 @@ Result<std::string> numeric_address(const std::string& text) {
 
 /// ADDRESS is in its shortest form.
 Result<std::string> check_reachable(std::string address) {
-    const bool ipv6 = address.find(':') != std::string::npos;
-    const auto begins = [&](std::string_view prefix) { return address.starts_with(prefix); };
-    const bool link_local =
-        ipv6 && (begins("fe8") || begins("fe9") || begins("fea") || begins("feb"));
-    const bool many =
-        ipv6 ? begins("ff")
-             : parse_integer(address.substr(0, address.find('.')), 224, 255).has_value();
-    const char* fault = link_local ? "is a link-local address, which a portal cannot use"
-                        : ipv6 && address.find('.') != std::string::npos
-                            ? "is an IPv4-mapped IPv6 address: use IPv4 notation"
-                        : many ? "is a multicast or broadcast address"
-                               : nullptr;
-    if (fault != nullptr) {
-        return fail(bad(fmt::format("portal {} {}", address, fault)));
+    if (const auto usable = value_rules::portal_address(address); !usable) {
+        return fail(bad("portal " + usable.error().message));
     }
     return address;
 }
@@ -171,34 +150,12 @@ std::string Portal::text() const {
     return ipv6() ? fmt::format("[{}]:{}", address, port) : fmt::format("{}:{}", address, port);
 }
 
-namespace {
-
-Status check_name(std::string_view name, bool (*allowed)(char), std::string_view which) {
-    const bool typed =
-        name.starts_with("iqn.") || name.starts_with("eui.") || name.starts_with("naa.");
-    if (!typed || name.size() < 5 || name.size() > longest_name) {
-        return fail(bad(fmt::format("\"{}\" is not an iSCSI name: iqn.YYYY-MM.DOMAIN:NAME, "
-                                    "eui.HEX or naa.HEX",
-                                    printable(name))));
-    }
-    const auto odd = std::find_if_not(name.begin(), name.end(), allowed);
-    if (odd != name.end()) {
-        return fail(bad(fmt::format("\"{}\": {}, not \"{}\"", printable(name), which,
-                                    printable(std::string(1, *odd)))));
-    }
-    return {};
-}
-
-} // namespace
-
 Status check_iscsi_name(std::string_view name) {
-    return check_name(name, name_character,
-                      "a target name may contain only letters, digits and - . : _");
+    return value_rules::target_name(name);
 }
 
 Status check_initiator_name(std::string_view name) {
-    return check_name(name, initiator_character,
-                      "an initiator name may contain only printable ASCII except / and ,");
+    return value_rules::initiator_name(name);
 }
 
 Result<std::vector<Lun>> parse_luns(std::string_view text) {
@@ -274,6 +231,7 @@ Result<Switches> parse_switches(std::string_view text, const std::vector<std::st
 }
 
 Status parse_initiator_credentials(std::string_view text, std::vector<Initiator>& initiators) {
+    text = TRY(utf8_text(text));
     std::size_t number = 0;
     for (const std::string_view line : lines(text)) {
         ++number;
@@ -306,32 +264,13 @@ Status parse_initiator_credentials(std::string_view text, std::vector<Initiator>
     return {};
 }
 
-namespace {
-
-/// drivers/target/iscsi/iscsi_target_configfs.c: what begins so unsets the credentials.
-bool unsets_credentials(std::string_view text) {
-    return text.starts_with("NULL");
-}
-
-} // namespace
-
 Status check_user(std::string_view user) {
-    if (user.empty() || user.size() > longest_secret || !printable_only(user) ||
-        unsets_credentials(user)) {
-        return fail(
-            bad("the CHAP user name is empty, is too long, contains spaces or begins with NULL"));
-    }
-    return {};
+    return value_rules::chap_user(user);
 }
 
 Status check_credentials(const Credentials& credentials) {
     TRY(check_user(credentials.user));
-    if (credentials.password.empty() || credentials.password.size() > longest_secret ||
-        !printable_only(credentials.password) || unsets_credentials(credentials.password)) {
-        return fail(bad("the CHAP password is empty, exceeds 255 bytes, begins with NULL, or "
-                        "contains spaces or non-ASCII characters"));
-    }
-    return {};
+    return value_rules::chap_password(credentials.password);
 }
 
 const std::vector<std::string>& alua_states() {

@@ -6,6 +6,7 @@
 
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -52,6 +53,12 @@ struct Initiator {
     Credentials outgoing{};
 };
 
+enum class Permission { read, write };
+/// By LUN number.
+using Permissions = std::map<std::uint64_t, Permission>;
+/// By initiator name, in lower case.
+using AccessList = std::map<std::string, Permissions>;
+
 struct Specification {
     std::string iqn;
     std::vector<Lun> luns;             ///< ascending numbers
@@ -65,6 +72,12 @@ struct Specification {
     bool iser = false;
     bool passwords_known = true;             ///< false: of the credentials only the users are
     bool initiator_credentials_known = true; ///< false: initiators may have some of their own
+    /// LIO only. If set, the target starts with exactly these ACLs, and INITIATORS only supplies
+    /// credentials. Afterwards they belong to enforce_access(), and the engine does not observe
+    /// them.
+    std::optional<AccessList> access{};
+
+    [[nodiscard]] bool open_to_all() const { return initiators.empty() && !access; }
 };
 
 inline constexpr std::uint64_t highest_lun = 16383; ///< flat addressing, SAM-5

@@ -69,24 +69,19 @@ Result<std::vector<LunFolder>> take_luns(ConfigTree& tree, const std::string& pa
     return luns;
 }
 
-Result<PortalGroup> take_group(ConfigTree& tree, const std::string& path) {
+Result<PortalGroup> take_group(ConfigTree& tree, const std::string& path, Acls acls) {
     PortalGroup group{.path = path, .portals = {}, .luns = {}, .acls = {}};
     const auto enabled = or_empty(tree.read(path + "/enable"));
     auto portals = folders(tree, path + "/np");
     auto luns = take_luns(tree, path + "/lun");
-    const auto acls = folders(tree, path + "/acls");
-    if (!enabled || !portals || !luns || !acls) {
-        return fail(!enabled   ? enabled.error()
-                    : !portals ? portals.error()
-                    : !luns    ? luns.error()
-                               : acls.error());
+    if (!enabled || !portals || !luns) {
+        return fail(!enabled ? enabled.error() : !portals ? portals.error() : luns.error());
     }
     group.enabled = *enabled == "1";
     group.portals = std::move(*portals);
     group.luns = std::move(*luns);
-    for (const std::string& acl : *acls) {
-        auto mapped = TRY(take_luns(tree, acl));
-        group.acls.push_back({acl, std::move(mapped)});
+    if (acls == Acls::list) {
+        group.acls = TRY(take_acls(tree, path));
     }
     return group;
 }
@@ -220,7 +215,17 @@ std::optional<std::uint64_t> lun_number(std::string_view name) {
     return number ? std::optional(static_cast<std::uint64_t>(*number)) : std::nullopt;
 }
 
-Result<Inventory> take_target_inventory(ConfigTree& tree, std::string_view iqn) {
+Result<std::vector<AclFolder>> take_acls(ConfigTree& tree, const std::string& group) {
+    const auto paths = TRY(folders(tree, group + "/acls"));
+    std::vector<AclFolder> acls;
+    for (const std::string& path : paths) {
+        auto mapped = TRY(take_luns(tree, path));
+        acls.push_back({path, std::move(mapped)});
+    }
+    return acls;
+}
+
+Result<Inventory> take_target_inventory(ConfigTree& tree, std::string_view iqn, Acls acls) {
     Inventory inventory{.iqn = std::string(iqn), .groups = {}, .adapters = {}, .backstores = {}};
     const auto there = TRY(tree.exists(target_path(iqn)));
     inventory.target = there;
@@ -232,7 +237,7 @@ Result<Inventory> take_target_inventory(ConfigTree& tree, std::string_view iqn) 
         if (!base_name(path).starts_with("tpgt_")) {
             continue;
         }
-        auto group = TRY(take_group(tree, path));
+        auto group = TRY(take_group(tree, path, acls));
         inventory.groups.push_back(std::move(group));
     }
     return inventory;

@@ -90,8 +90,14 @@ struct Inventory {
     [[nodiscard]] bool empty() const { return !target && adapters.empty() && backstores.empty(); }
 };
 
+/// Listing the ACLs blocks while the removal of one waits for I/O.
+enum class Acls { list, skip };
+
+Result<std::vector<AclFolder>> take_acls(ConfigTree& tree, const std::string& group);
+
 /// The target alone, without looking for backing stores.
-Result<Inventory> take_target_inventory(ConfigTree& tree, std::string_view iqn);
+Result<Inventory> take_target_inventory(ConfigTree& tree, std::string_view iqn,
+                                        Acls acls = Acls::list);
 
 /// A backing store of this name where this agent makes them; "" when there is none. Two looks at
 /// folders of the target's own, which are not there as a rule.

@@ -95,7 +95,7 @@ Status check_possible(const Specification& wanted, const Backings& backings) {
     for (const Lun& lun : wanted.luns) {
         const bool block = backings.at(lun.number).kind == Backing::Kind::block;
         TRY(check_block_size(wanted, lun, backings.at(lun.number)));
-        if (lun.read_only && !block && wanted.initiators.empty()) {
+        if (lun.read_only && !block && wanted.open_to_all()) {
             return fail(
                 ErrorKind::invalid_config,
                 fmt::format("LUN {}: exporting a file read-only requires allowed_initiators",
@@ -237,7 +237,8 @@ Result<Exported> Lio::observe(const Specification& wanted) {
     case LioState::ready:
         break;
     }
-    const auto inventory = TRY(lio::take_target_inventory(tree_, wanted.iqn));
+    const auto inventory = TRY(lio::take_target_inventory(
+        tree_, wanted.iqn, wanted.access ? lio::Acls::skip : lio::Acls::list));
     Exported found;
     if (!inventory.target) {
         const auto left = TRY(lio::leftover_store(tree_, wanted.iqn));
@@ -332,7 +333,7 @@ Status Lio::stop(std::string_view iqn, const Progress& progress) {
     if (state == LioState::hidden) {
         TRY(support_.reveal());
     }
-    const auto inventory = TRY(lio::take_target_inventory(tree_, iqn));
+    const auto inventory = TRY(lio::take_target_inventory(tree_, iqn, lio::Acls::skip));
     if (const std::string sign = lio::foreign_sign(inventory); !sign.empty()) {
         log::warning("leaving target {} in place because it is not managed by this agent: {}", iqn,
                      sign);

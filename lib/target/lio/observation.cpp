@@ -91,6 +91,8 @@ private:
                 found.faults.emplace_back(
                     "initiators may not write (demo_mode_write_protect is on)");
             }
+        }
+        if (found.open_to_all || wanted_.access) {
             found.incoming = read_.credentials(group.path + "/auth", "");
             found.outgoing = read_.credentials(group.path + "/auth", "_mutual");
         }

@@ -26,9 +26,7 @@ public:
         for (const Lun& lun : wanted_.luns) {
             exported_lun(lun);
         }
-        for (const Initiator& initiator : wanted_.initiators) {
-            acl(initiator);
-        }
+        admit(wanted_.access ? *wanted_.access : listed_access());
         write(group_ + "/enable", "1", "enabling the target");
         for (const Portal& portal : wanted_.portals) {
             const std::string path = fmt::format("{}/np/{}", group_, portal.text());
@@ -46,11 +44,17 @@ public:
             backstore(lun);
             exported_lun(lun);
         }
-        for (const Initiator& initiator : wanted_.initiators) {
-            if (admitted_.insert(acl_name(initiator.name)).second) {
-                mapped_luns(initiator);
+        if (!wanted_.access) {
+            for (const auto& [name, permissions] : listed_access()) {
+                mapped_luns(name, permissions);
             }
         }
+        return std::move(steps_);
+    }
+
+    std::vector<Step> take_access(const AccessList& access, std::set<std::string> existing) {
+        admitted_ = std::move(existing);
+        admit(access);
         return std::move(steps_);
     }
 
@@ -157,7 +161,7 @@ private:
     }
 
     void target() {
-        const bool open = wanted_.initiators.empty();
+        const bool open = wanted_.open_to_all();
         shared_folder(std::string(fabric), "the iSCSI fabric");
         folder(target_path(wanted_.iqn), "the target");
         folder(group_, "the portal group");
@@ -172,7 +176,8 @@ private:
             write(fmt::format("{}/param/{}", group_, name), value,
                   fmt::format("session parameter {}={}", name, value));
         }
-        if (open) {
+        // With ACLs LIO ignores these, but they let the monitor detect a changed password.
+        if (open || wanted_.access) {
             credentials(group_ + "/auth", wanted_.incoming, wanted_.outgoing);
         }
     }
@@ -203,29 +208,46 @@ private:
         }
     }
 
-    void acl(const Initiator& initiator) {
-        const std::string name = acl_name(initiator.name);
-        const std::string path = fmt::format("{}/acls/{}", group_, name);
-        if (!admitted_.insert(name).second) {
-            return; // the same but for its capitals
+    /// Every LUN for every listed initiator.
+    [[nodiscard]] AccessList listed_access() const {
+        AccessList access;
+        for (const Initiator& initiator : wanted_.initiators) {
+            for (const Lun& lun : wanted_.luns) {
+                access[acl_name(initiator.name)][lun.number] =
+                    lun.read_only ? Permission::read : Permission::write;
+            }
         }
-        const std::string what = fmt::format("initiator {}", initiator.name);
-        folder(path, what);
+        return access;
+    }
+
+    void admit(const AccessList& access) {
+        for (const auto& [name, permissions] : access) {
+            if (!permissions.empty() && !admitted_.contains(name)) {
+                acl(name);
+            }
+            mapped_luns(name, permissions);
+        }
+    }
+
+    void acl(const std::string& name) {
+        const std::string path = fmt::format("{}/acls/{}", group_, name);
+        const auto listed = std::ranges::find_if(
+            wanted_.initiators, [&](const Initiator& one) { return acl_name(one.name) == name; });
+        const Initiator initiator = listed == wanted_.initiators.end() ? Initiator{name} : *listed;
+        folder(path, fmt::format("initiator {}", initiator.name));
         credentials(path + "/auth",
                     initiator.incoming.empty() ? wanted_.incoming : initiator.incoming,
                     initiator.outgoing.empty() ? wanted_.outgoing : initiator.outgoing);
-        mapped_luns(initiator);
     }
 
-    void mapped_luns(const Initiator& initiator) {
-        const std::string path = fmt::format("{}/acls/{}", group_, acl_name(initiator.name));
-        const std::string what = fmt::format("initiator {}", initiator.name);
-        for (const Lun& lun : wanted_.luns) {
-            const std::string mapped = fmt::format("{}/lun_{}", path, lun.number);
+    void mapped_luns(const std::string& name, const Permissions& permissions) {
+        const std::string what = fmt::format("initiator {}", name);
+        for (const auto& [number, permission] : permissions) {
+            const std::string mapped = fmt::format("{}/acls/{}/lun_{}", group_, name, number);
             folder(mapped, what);
             link(fmt::format("{}/{}", mapped, lun_link),
-                 fmt::format("{}/lun/lun_{}", group_, lun.number), what);
-            write(mapped + "/write_protect", lun.read_only ? "1" : "0", what);
+                 fmt::format("{}/lun/lun_{}", group_, number), what);
+            write(mapped + "/write_protect", permission == Permission::read ? "1" : "0", what);
         }
     }
 
@@ -238,6 +260,7 @@ private:
 
 class Removal {
 public:
+    Removal() = default;
     explicit Removal(const std::string& iqn)
         : sessions_(sessions_path(iqn)) {}
 
@@ -256,19 +279,25 @@ public:
         }
         folder(lun.path, purpose);
     }
-    void group(const PortalGroup& group) {
+    void acl(const AclFolder& acl) {
+        for (const LunFolder& mapped : acl.luns) {
+            lun(mapped, fmt::format("{} of {}", base_name(mapped.path), base_name(acl.path)));
+        }
+        folder(acl.path, fmt::format("initiator {}", base_name(acl.path)));
+    }
+    void close(const PortalGroup& group) {
         for (const std::string& portal : group.portals) {
             folder(portal, fmt::format("portal {}", base_name(portal)));
         }
         if (group.enabled) {
             write(group.path + "/enable", "0", "closing the sessions after their I/O completes");
         }
+    }
+    void group(const PortalGroup& group) {
+        close(group);
         steps_.push_back({Step::Verb::await_zero, sessions_, {}, "the end of the last session"});
-        for (const AclFolder& acl : group.acls) {
-            for (const LunFolder& mapped : acl.luns) {
-                lun(mapped, fmt::format("{} of {}", base_name(mapped.path), base_name(acl.path)));
-            }
-            folder(acl.path, fmt::format("initiator {}", base_name(acl.path)));
+        for (const AclFolder& each : group.acls) {
+            acl(each);
         }
         for (const LunFolder& exported : group.luns) {
             lun(exported, std::string(base_name(exported.path)));
@@ -320,6 +349,25 @@ std::vector<Step> build_steps(const Specification& wanted, const Backings& backi
 
 std::vector<Step> joining_steps(const Specification& wanted, const Backings& backings) {
     return Build(wanted, backings).take_luns();
+}
+
+std::vector<Step> admission_steps(const Specification& wanted, const AccessList& access,
+                                  std::set<std::string> existing) {
+    return Build(wanted, {}).take_access(access, std::move(existing));
+}
+
+std::vector<Step> acl_removal_steps(const AclFolder& acl) {
+    Removal removal;
+    removal.acl(acl);
+    return removal.take();
+}
+
+std::vector<Step> closing_steps(const Inventory& inventory) {
+    Removal removal;
+    for (const PortalGroup& group : inventory.groups) {
+        removal.close(group);
+    }
+    return removal.take();
 }
 
 std::vector<Step> removal_steps(const Inventory& inventory) {

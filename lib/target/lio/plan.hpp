@@ -10,6 +10,7 @@
 #include <twinsite/target/lio.hpp>
 
 #include <cstdint>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -43,6 +44,15 @@ std::vector<Step> build_steps(const Specification& wanted, const Backings& backi
 
 /// The LUNs of WANTED join its target, which serves with others.
 std::vector<Step> joining_steps(const Specification& wanted, const Backings& backings);
+
+/// Adds ACCESS to a running target. The ACLs in EXISTING only get further LUNs.
+std::vector<Step> admission_steps(const Specification& wanted, const AccessList& access,
+                                  std::set<std::string> existing);
+
+std::vector<Step> acl_removal_steps(const AclFolder& acl);
+
+/// The beginning of removal_steps(): afterwards no initiator is connected.
+std::vector<Step> closing_steps(const Inventory& inventory);
 
 /// One LUN leaves the target, which goes on with the others.
 std::vector<Step> leaving_steps(const Inventory& inventory, std::uint64_t lun);

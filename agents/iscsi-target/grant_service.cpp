@@ -1,0 +1,148 @@
+#include "agents/iscsi-target/grant_service.hpp"
+
+#include <twinsite/grant/server.hpp>
+#include <twinsite/log/log.hpp>
+#include <twinsite/target/lio_access.hpp>
+
+#include <fmt/format.h>
+#include <syslog.h>
+
+#include <algorithm>
+#include <set>
+
+namespace twinsite::iscsi_target {
+
+namespace {
+
+constexpr Milliseconds service_answer_timeout{5000};
+constexpr Milliseconds service_exit_timeout{2000};
+constexpr Milliseconds service_poll_interval{10};
+
+Result<std::vector<FileDescriptor>> listen_at_portals(const target::Specification& wanted,
+                                                      std::uint16_t port) {
+    std::set<std::string> addresses;
+    std::vector<FileDescriptor> listeners;
+    for (const target::Portal& portal : wanted.portals) {
+        if (addresses.insert(portal.address).second) {
+            listeners.push_back(TRY(grant::listen_on(portal.address, port)));
+        }
+    }
+    return listeners;
+}
+
+void run_grant_service(const target::Specification& wanted, const GrantSettings& settings,
+                       target::ConfigTree& tree, Clock& clock) {
+    ::closelog(); // its descriptor is closed, and the number is about to be reused
+    const log::Session session(
+        {.name = fmt::format("grants({})", wanted.iqn), .use_stderr = false, .use_syslog = true});
+    const auto listeners = listen_at_portals(wanted, settings.port);
+    if (!listeners) {
+        log::error("{}", listeners.error().message);
+        return;
+    }
+    grant::DeviceMedium medium(settings.device);
+    LioGate gate(tree, clock, wanted, settings);
+    grant::Authority authority(medium, gate, settings.policy);
+    if (const auto opened = authority.open(); !opened) {
+        log::error("{}", opened.error().message);
+    }
+    grant::serve({authority, wanted.iqn, settings.key_file}, *listeners);
+}
+
+bool is_silence(const Result<grant::Reply>& reply) {
+    return !reply && (reply.error().kind == ErrorKind::unreachable ||
+                      reply.error().kind == ErrorKind::timeout);
+}
+
+} // namespace
+
+GrantService::GrantService(const ocf::Request& request, const std::filesystem::path& run_directory,
+                           target::ConfigTree& tree, Clock& clock)
+    : request_(request)
+    , tree_(tree)
+    , clock_(clock)
+    , process_(run_directory / (request.values.text("iqn") + ".grants"), clock) {}
+
+Status GrantService::load_access(target::Specification& wanted) const {
+    if (!wanted.access) {
+        return {};
+    }
+    const auto settings = TRY(grant_settings_of(request_.values, wanted));
+    grant::DeviceMedium medium(settings.device);
+    const auto stored = grant::Store(medium).load();
+    if (!stored) { // the other node may be able to read it
+        return fail(ErrorKind::internal, stored.error().in("cannot read the grant record").message);
+    }
+    wanted.access =
+        access_list(wanted, settings.policy, stored->record, reader_of(settings, wanted.iqn));
+    return {};
+}
+
+Status GrantService::restart(const target::Specification& wanted,
+                             const GrantSettings& settings) const {
+    if (!wanted.passwords_known || !wanted.initiator_credentials_known) {
+        return fail(ErrorKind::conflict, "the CHAP passwords cannot be read");
+    }
+    TRY(process_.end(request_.deadline.within(clock_, service_exit_timeout), Milliseconds(0)));
+    // The background process could only log this error.
+    TRY(listen_at_portals(wanted, settings.port).map([](const auto&) {}));
+    return process_.begin([&] { run_grant_service(wanted, settings, tree_, clock_); });
+}
+
+Status GrantService::keep_running(const target::Specification& wanted) const {
+    const auto settings = TRY(grant_settings_of(request_.values, wanted));
+    if (!settings.enabled()) {
+        return {};
+    }
+    grant::NetworkClient client(clock_, settings.key_file);
+    // Linux connects a wildcard address to the loopback address.
+    const grant::Endpoint endpoint{wanted.portals.front().address, wanted.iqn, settings.port};
+    const Milliseconds timeout =
+        std::min(service_answer_timeout, request_.deadline.left(clock_) / 4);
+    Result<grant::Reply> reply = fail(ErrorKind::unreachable, "it is not running");
+    if (process_.alive() && !process_.outdated()) {
+        reply = client.ask(endpoint, {grant::Verb::verify}, Deadline::after(clock_, timeout));
+    }
+    if (is_silence(reply)) {
+        if (const auto started = restart(wanted, settings); !started) {
+            return fail(started.error().in("grant service"));
+        }
+        const Deadline deadline = Deadline::after(clock_, timeout);
+        poll_until(clock_, deadline, service_poll_interval, [&] {
+            reply = client.ask(endpoint, {grant::Verb::list}, deadline);
+            return !is_silence(reply);
+        });
+    }
+    if (!reply) {
+        return fail(reply.error().in("grant service"));
+    }
+    if (!reply->damage.empty()) {
+        return fail(ErrorKind::conflict, grant::with_recovery_hint(reply->damage));
+    }
+    return {};
+}
+
+Status GrantService::interrupt() const {
+    return process_.end(request_.deadline, Milliseconds(0));
+}
+
+Status GrantService::stop() const {
+    if (process_.end(request_.deadline.within(clock_, service_exit_timeout), Milliseconds(0))) {
+        return {};
+    }
+    if (const auto closed = target::close_sessions(tree_, request_.values.text("iqn"), clock_);
+        !closed) {
+        log::warning("{}", closed.error().message);
+    }
+    return interrupt();
+}
+
+target::Specification GrantService::as_reader(target::Specification wanted) const {
+    if (const auto settings = grant_settings_of(request_.values, wanted);
+        settings && wanted.access) {
+        wanted.initiators = {{.name = reader_of(*settings, wanted.iqn)}};
+    }
+    return wanted;
+}
+
+} // namespace twinsite::iscsi_target
