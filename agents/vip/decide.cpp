@@ -1,5 +1,7 @@
 #include "agents/vip/decide.hpp"
 
+#include <twinsite/base/value_rules.hpp>
+
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -225,13 +227,7 @@ Result<std::vector<AssignedAddress>> complete(const Settings& settings,
     for (const WantedAddress& wanted : settings.addresses) {
         const auto prefix = TRY(prefix_for(wanted, observation));
         const bool ipv4 = wanted.address.family() == Family::ipv4;
-        if (ipv4 && prefix < 31 && wanted.address == wanted.address.with_host_bits(prefix, true)) {
-            return fail(
-                ErrorKind::invalid_config,
-                fmt::format(
-                    "{}/{} is the broadcast address of its network and would be unreachable",
-                    wanted.address.text(), prefix));
-        }
+        TRY(value_rules::address_in_subnet(wanted.address.text(), prefix));
         addresses.push_back({.interface = interface.index,
                              .address = wanted.address,
                              .prefix = prefix,

@@ -1,6 +1,7 @@
 #include "agents/vip/settings.hpp"
 
 #include <twinsite/base/text.hpp>
+#include <twinsite/base/value_rules.hpp>
 
 #include <fmt/format.h>
 
@@ -14,32 +15,15 @@ namespace {
 using network::Family;
 using network::IpAddress;
 
-/// IFNAMSIZ of linux/if.h less the final zero: a label is "interface:label".
-constexpr std::size_t longest_label = 15;
-
 Error named(std::string_view parameter, const Error& error) {
     return error.in(fmt::format("parameter {}", parameter));
-}
-
-Status check_usable(const IpAddress& address) {
-    const char* fault =
-        address.is_unspecified()   ? "is the unspecified address"
-        : address.is_multicast()   ? "is a multicast address"
-        : address.is_mapped_ipv4() ? "is an IPv4-mapped IPv6 address: use IPv4 notation"
-        : address == IpAddress(Family::ipv4, std::array<std::uint8_t, 4>{255, 255, 255, 255}.data())
-            ? "is the broadcast address"
-            : nullptr;
-    if (fault != nullptr) {
-        return fail(ErrorKind::invalid_config, fmt::format("{} {}", address.text(), fault));
-    }
-    return {};
 }
 
 /// "ADDRESS" or "ADDRESS/PREFIX".
 Result<WantedAddress> parse_wanted(std::string_view word) {
     const auto slash = word.find('/');
     auto address = TRY(network::parse_ip_address(word.substr(0, slash)));
-    TRY(check_usable(address));
+    TRY(value_rules::unicast_address(address.text()));
     WantedAddress wanted{.address = address, .prefix = {}};
     if (slash != std::string_view::npos) {
         auto prefix = TRY(network::parse_prefix_length(word.substr(slash + 1), address.family()));
@@ -84,17 +68,8 @@ Status add_clone_number(std::vector<WantedAddress>& addresses, const ocf::Reques
     return {};
 }
 
-Status check_name(std::string_view parameter, std::string_view text, std::size_t limit) {
-    const bool odd = std::any_of(text.begin(), text.end(), [](unsigned char c) {
-        return c <= 0x20 || c == 0x7f || c == '/';
-    });
-    if (odd || text.size() > limit) {
-        return fail(ErrorKind::invalid_config,
-                    fmt::format("parameter {}: \"{}\" {}", parameter, printable(text),
-                                odd ? "contains spaces or slashes"
-                                    : fmt::format("is longer than {} characters", limit)));
-    }
-    return {};
+Status in_parameter(std::string_view parameter, const Status& rule) {
+    return rule ? rule : fail(named(parameter, rule.error()));
 }
 
 Status take_nic_and_label(Settings& settings, const ocf::Request& request) {
@@ -104,15 +79,8 @@ Status take_nic_and_label(Settings& settings, const ocf::Request& request) {
     if (settings.nic.size() != nic.size()) {
         settings.label = nic.substr(settings.nic.size() + 1);
     }
-    TRY(check_name("nic", settings.nic, 127));
-    const std::size_t used = settings.nic.empty() ? 2 : settings.nic.size() + 1;
-    if (settings.label.empty()) {
-        return {};
-    }
-    if (settings.nic.size() > longest_label) { // an alternative name: the real one is shorter
-        return check_name("iflabel", settings.label, longest_label - 2);
-    }
-    return check_name("iflabel", settings.label, used < longest_label ? longest_label - used : 0);
+    TRY(in_parameter("nic", value_rules::network_name(settings.nic)));
+    return in_parameter("iflabel", value_rules::address_label(settings.nic, settings.label));
 }
 
 Status take_broadcast(Settings& settings, const std::string& text) {
@@ -329,7 +297,8 @@ Result<Settings> read_settings(const ocf::Request& request) {
           take_lifetime(settings, values.text("preferred_lft")), check_link_local(settings),
           take_routes(settings, values), take_lvs(settings, values),
           take_peers(settings, values.text("check_peer")),
-          check_name("network_namespace", values.text("network_namespace"), 255)}) {
+          in_parameter("network_namespace",
+                       value_rules::network_name(values.text("network_namespace"), 255))}) {
         if (!taken) {
             return fail(taken.error());
         }

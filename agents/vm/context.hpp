@@ -9,6 +9,7 @@
 #include "agents/vm/settings.hpp"
 #include "ocf/agent.hpp"
 
+#include <twinsite/grant/client.hpp>
 #include <twinsite/hypervisor/hypervisor.hpp>
 #include <twinsite/hypervisor/storage_probe.hpp>
 #include <twinsite/process/command.hpp>
@@ -35,6 +36,7 @@ struct Adapters {
     Clock& clock;
     std::filesystem::path note_folder;
     std::filesystem::path network_folder = "/sys/class/net";
+    grant::Client* grants = nullptr; ///< null: the network
 };
 
 /// The adapters, what was asked for, and the notes that this host keeps of the resource.

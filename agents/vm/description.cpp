@@ -2,6 +2,8 @@
 #include "agents/vm/settings.hpp"
 #include "ocf/parameter_table.hpp"
 
+#include <twinsite/grant/grant.hpp>
+
 namespace twinsite::vm {
 
 namespace {
@@ -67,6 +69,23 @@ void start_parameters(ParameterTable& table, Settings& settings) {
                    "Before a start, start the libvirt networks and storage pools that the domain "
                    "uses and that are not active.",
                .default_value = "false",
+               .reloadable = true});
+}
+
+void grant_parameters(ParameterTable& table, Settings& settings) {
+    table.add(settings.grant_targets,
+              {.name = "grant_targets",
+               .shortdesc = "iSCSI targets that issue volume grants",
+               .longdesc = "Space-separated list of the targets that have grant_lun set, each as "
+                           "IQN or IQN=PORT. Every start acquires a new initiator name for each "
+                           "disk on these targets, which locks out all earlier instances of the "
+                           "guest. Targets that the guest does not use are ignored.",
+               .reloadable = true});
+    table.add(settings.grant_key_file,
+              {.name = "grant_key_file",
+               .shortdesc = "File with the key for grant requests",
+               .longdesc = "Must contain the same key as the grant_key_file of the targets.",
+               .default_value = grant::default_key_file,
                .reloadable = true});
 }
 
@@ -342,6 +361,7 @@ void describe(ParameterTable& table, Settings& settings) {
     start_parameters(table, settings);
     saving_parameters(table, settings);
     utilization_parameters(table, settings);
+    grant_parameters(table, settings);
     stop_parameters(table, settings);
     monitor_parameters(table, settings);
     migration_route_parameters(table, settings);

@@ -4,6 +4,7 @@
 
 #include <twinsite/base/bounded.hpp>
 #include <twinsite/base/file.hpp>
+#include <twinsite/grant/domain.hpp>
 #include <twinsite/log/log.hpp>
 
 #include <fmt/format.h>
@@ -172,7 +173,8 @@ bool save_configuration(const Context& context, const DomainIdentity& identity) 
     const auto warn = [](const Error& error) {
         log::warning("cannot save the configuration: {}", error.message);
     };
-    const auto live = context.maintenance.configuration(identity, briefly(context));
+    const auto live = context.maintenance.configuration(identity, briefly(context))
+                          .and_then(grant::without_issued_names);
     if (!live) {
         if (live.error().kind != ErrorKind::not_found) {
             warn(live.error());

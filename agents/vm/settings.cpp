@@ -1,7 +1,9 @@
 #include "agents/vm/settings.hpp"
 
 #include <twinsite/base/text.hpp>
+#include <twinsite/base/value_rules.hpp>
 #include <twinsite/base/vm_conventions.hpp>
+#include <twinsite/grant/domain.hpp>
 #include <twinsite/log/log.hpp>
 
 #include <fmt/format.h>
@@ -33,13 +35,13 @@ Status check_uri(std::string_view parameter, std::string_view text) {
     return check_word(parameter, text, "%+-._:/?=&@[],~");
 }
 
+Status in_parameter(std::string_view parameter, const Status& rule) {
+    return rule ? rule : fail(rule.error().in(fmt::format("parameter {}", parameter)));
+}
+
 Status check_paths(std::string_view parameter, std::span<const std::string> paths) {
     for (const std::string& path : paths) {
-        if (!path.starts_with('/')) {
-            return fail(ErrorKind::invalid_config,
-                        fmt::format("parameter {}: \"{}\" is not an absolute path", parameter,
-                                    printable(path)));
-        }
+        TRY(in_parameter(parameter, value_rules::absolute_path(path)));
     }
     return {};
 }
@@ -96,11 +98,7 @@ Status check_hypervisor(const std::string& uri) {
 }
 
 Status check(const Settings& settings) {
-    if (!settings.config.starts_with('/')) {
-        return fail(ErrorKind::invalid_config,
-                    fmt::format("parameter config: \"{}\" is not an absolute path",
-                                printable(settings.config)));
-    }
+    TRY(in_parameter("config", value_rules::absolute_path(settings.config)));
     TRY(check_hypervisor(settings.hypervisor));
     if (!settings.state_folder.empty() && settings.force_stop) {
         return fail(ErrorKind::invalid_config,
@@ -109,9 +107,14 @@ Status check(const Settings& settings) {
     const MigrationSettings& migration = settings.migration;
     const std::vector<std::string> folder = as_list(settings.state_folder);
     const std::span<const std::string> command(settings.guest_check);
-    const std::array<Status, 14> checks{
+    const std::array<Status, 16> checks{
+        grant::parse_targets(settings.grant_targets)
+            .map([](const grant::Targets&) {})
+            .map_error([](const Error& error) { return error.in("parameter grant_targets"); }),
+        check_paths("grant_key_file", as_list(settings.grant_key_file)),
         check_paths("monitor_scripts", settings.monitor_scripts),
-        check_paths("guest_check", command.first(std::min<std::size_t>(command.size(), 1))),
+        command.empty() ? Status{}
+                        : in_parameter("guest_check", value_rules::guest_program(command[0])),
         check_paths("snapshot", folder),
         check_printable("revert_to", settings.revert_to),
         check_word("utilization_cpu_key", settings.utilization.cpu_key, "-._"),
@@ -119,8 +122,9 @@ Status check(const Settings& settings) {
 
         check_uri("hypervisor", settings.hypervisor),
         check_word("migration_transport", migration.transport, ""),
-        check_word("migration_user", migration.user, "-._"),
-        check_word("migration_network_suffix", migration.network_suffix, "-._"),
+        in_parameter("migration_user", value_rules::uri_component(migration.user)),
+        in_parameter("migration_network_suffix",
+                     value_rules::uri_component(migration.network_suffix)),
         check_uri("remoteuri", migration.daemon_uri),
         check_uri("migrateuri", migration.memory_uri),
         check_has("remoteuri", migration.daemon_uri, "://"),

@@ -54,6 +54,8 @@ struct Settings {
     Milliseconds shutdown_reserve{}; ///< zero: automatic
     Milliseconds shutdown_timeout{}; ///< zero: all but the reserve
     MigrationSettings migration;
+    std::string grant_targets{};
+    std::string grant_key_file{};
 };
 
 /// Error invalid_config. For a stop, what a stop does not need is replaced by its default instead.

@@ -1,6 +1,7 @@
 #include "agents/vm/around_start.hpp"
 #include "agents/vm/checks.hpp"
 #include "agents/vm/context.hpp"
+#include "agents/vm/grants.hpp"
 #include "agents/vm/handover.hpp"
 #include "agents/vm/identification.hpp"
 #include "agents/vm/saving.hpp"
@@ -45,15 +46,24 @@ void warn_of_balloon(const hypervisor::Definition& definition) {
     }
 }
 
-/// The file that was restored.
+/// Until when a start may wait for others; the rest is for bringing the guest up.
+Deadline waiting_limit(const Context& context) {
+    return context.request.deadline.before(
+        std::min(create_reserve, context.request.deadline.left(context.clock) / 2));
+}
+
+/// The file that was restored. XML replaces the saved one unless it is "". If it is an error, the
+/// state is only put aside.
 Result<std::filesystem::path> restore(const Context& context, const StateFile& state,
-                                      const Deadline& deadline) {
-    auto taken = state.take();
-    if (!taken) {
-        return taken;
+                                      const Result<std::string>& xml, const Deadline& deadline) {
+    const auto taken = TRY(state.take());
+    if (!xml) {
+        return fail(xml.error());
     }
-    log::notice("restoring the guest from {}", taken->string());
-    return context.maintenance.restore(*taken, deadline).map([&] { return *taken; });
+    log::notice("restoring the guest from {}", taken.string());
+    return (xml->empty() ? context.maintenance.restore(taken, deadline)
+                         : context.maintenance.restore_as(taken, *xml, deadline))
+        .map([&] { return taken; });
 }
 
 /// The time of the call that brings it, or lets it go; the rest is for taking it back.
@@ -75,7 +85,14 @@ Result<std::optional<std::filesystem::path>> bring(const Context& context,
         TRY(state.usable());
         const auto exists = TRY(state.exists());
         if (exists) {
-            auto restored = restore(context, state, deadline);
+            Result<std::string> xml;
+            if (!context.settings.grant_targets.empty()) {
+                xml = context.maintenance.saved_description(state.path(), deadline);
+                if (xml) { // without a grant, the state is kept for the next attempt
+                    xml = TRY(with_new_grants(context, *xml, waiting_limit(context)));
+                }
+            }
+            auto restored = restore(context, state, xml, deadline);
             if (restored || restored.error().kind == ErrorKind::timeout) {
                 return restored.map([](const auto& taken) { return std::optional(taken); });
             }
@@ -83,11 +100,16 @@ Result<std::optional<std::filesystem::path>> bring(const Context& context,
         }
     }
     if (!context.settings.revert_to.empty()) {
+        if (needs_grants(context, definition)) {
+            return fail(ErrorKind::invalid_config,
+                        "revert_to cannot be used with disks that need a grant");
+        }
         return cold(
             context.maintenance.revert(definition.identity, context.settings.revert_to, deadline));
     }
+    const std::string xml = TRY(with_new_grants(context, definition.xml, waiting_limit(context)));
     log::info("starting domain {}", hypervisor::to_string(definition.identity));
-    return cold(context.hypervisor.create(definition.xml, context.request.resource(), deadline));
+    return cold(context.hypervisor.create(xml, context.request.resource(), deadline));
 }
 
 Status let_go(const Context& context, const DomainIdentity& identity) {
@@ -125,12 +147,6 @@ Status launch(const Context& context, const Definition& definition) {
         undo_launch(context, definition.identity);
     }
     return up;
-}
-
-/// Until when a start may wait for others; the rest is for bringing the guest up.
-Deadline waiting_limit(const Context& context) {
-    return context.request.deadline.before(
-        std::min(create_reserve, context.request.deadline.left(context.clock) / 2));
 }
 
 /// Launch it, again while another host's lock or the like keeps it from that.
@@ -310,6 +326,12 @@ ocf::Outcome VmAgent::start() {
     if (!other || *other) {
         return ocf::Outcome::of(ocf::ExitCode::error,
                                 other ? runs_as(**other).message : other.error().message);
+    }
+    if (is_active(seen)) {
+        if (const auto grants = grant_verdict(context_, definition->identity);
+            grants.standing == grant::Standing::revoked) {
+            return ocf::Outcome::of(ocf::ExitCode::error, grants.reason);
+        }
     }
     switch (judgement.verdict) {
     case Verdict::healthy:

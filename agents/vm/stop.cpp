@@ -1,5 +1,6 @@
 #include "agents/vm/checks.hpp"
 #include "agents/vm/context.hpp"
+#include "agents/vm/grants.hpp"
 #include "agents/vm/handover.hpp"
 #include "agents/vm/identification.hpp"
 #include "agents/vm/saving.hpp"
@@ -154,12 +155,14 @@ void take(const Context& context, StopStep step, const DomainIdentity& identity,
 
 /// The ladder alone.
 ocf::Outcome end_domain(const Context& context, const DomainIdentity& identity,
-                        const Definition* definition, const Deadline& deadline) {
+                        const Definition* definition, const Deadline& deadline,
+                        bool locked_out = false) {
     const TimePoint began = context.clock.now();
     const StopSchedule schedule =
         schedule_stop({.modes = context.settings.shutdown_modes,
                        .force = context.settings.force_stop,
-                       .kill = definition != nullptr && is_given_up(context, *definition, deadline),
+                       .kill = locked_out || (definition != nullptr &&
+                                              is_given_up(context, *definition, deadline)),
                        .reserve = context.settings.shutdown_reserve,
                        .timeout = context.settings.shutdown_timeout},
                       deadline.left(context.clock));
@@ -197,6 +200,12 @@ ocf::Outcome stop_domain(const Context& context, const DomainIdentity& identity,
     if (!copied_from(context, identity).empty()) {
         return end_domain(context, identity, nullptr,
                           context.request.deadline); // nothing of that one is ours
+    }
+    if (const auto grants = grant_verdict(context, identity);
+        grants.standing == grant::Standing::revoked) {
+        // It cannot shut down, and its memory and configuration are older than its disks.
+        log::warning("{}", grants.reason);
+        return end_domain(context, identity, definition, context.request.deadline, true);
     }
     std::string left_behind;
     if (definition != nullptr) {

@@ -1,6 +1,7 @@
 #include "agents/vm/storage_watch.hpp"
 
 #include "agents/vm/context.hpp"
+#include "agents/vm/grants.hpp"
 #include "agents/vm/handover.hpp"
 
 #include <twinsite/base/text.hpp>
@@ -118,9 +119,15 @@ std::string find_host_with_storage(const Context& context, const Definition& def
                                    const std::string& but, const Deadline& deadline) {
     // A third of the time is left for what follows.
     const Deadline end = deadline.within(context.clock, deadline.left(context.clock) * 2 / 3);
+    // Only the live XML has the granted initiator names.
+    const Definition tried_out =
+        needs_grants(context, definition)
+            ? running_definition(context, definition.identity, soon(context, end))
+                  .value_or(definition)
+            : definition;
     const auto opens_on = [&](const std::string& node) {
         return daemon_uri_for(context.settings, node).and_then([&](const std::string& uri) {
-            return context.migrator.open_disks_on(uri, definition,
+            return context.migrator.open_disks_on(uri, tried_out,
                                                   end.within(context.clock, host_timeout));
         });
     };
@@ -151,10 +158,12 @@ constexpr Milliseconds timeout{2000};
 
 Status probe_disks(const Context& context, const Definition& definition, const Deadline& deadline,
                    Milliseconds timeout_per_disk, bool with_media) {
-    for (const hypervisor::Disk& disk : definition.disks) {
+    for (hypervisor::Disk disk : definition.disks) {
         if (disk.optional || (disk.removable && !with_media)) {
             continue;
         }
+        // The target would refuse the name in the file, so only its portal is probed.
+        disk.authenticated |= needs_grant(context, disk);
         auto answered = context.storage.probe(definition, disk,
                                               deadline.within(context.clock, timeout_per_disk));
         if (!answered) {

@@ -3,6 +3,7 @@
 #include "agents/vm/checks.hpp"
 #include "agents/vm/context.hpp"
 #include "agents/vm/evidence.hpp"
+#include "agents/vm/grants.hpp"
 #include "agents/vm/identification.hpp"
 #include "agents/vm/saving.hpp"
 #include "agents/vm/storage_watch.hpp"
@@ -18,12 +19,25 @@ ocf::Outcome look_closer(const Context& context, const Definition& definition,
                          const Observation& seen) {
     const Deadline& deadline = context.request.deadline;
     Judgement judgement = judge(seen);
+    const auto grants =
+        is_active(seen) ? grant_verdict(context, definition.identity) : grant::Verdict{};
+    if (grants.standing == grant::Standing::revoked) {
+        return ocf::Outcome::of(ocf::ExitCode::error, grants.reason);
+    }
+    if (grants.record_unusable && judgement.verdict != Verdict::failed) {
+        // It could not be restarted. After the recovery it needs time to reconnect.
+        context.loss.remove();
+        return ocf::Outcome::of(ocf::ExitCode::degraded, grants.reason);
+    }
     if (judgement.resumable) {
         judgement = resume_if_disks_answer(context, definition, judgement, deadline);
     }
     judgement = watch_storage(context, definition, seen, judgement, deadline);
     const bool runs =
         judgement.verdict == Verdict::healthy || judgement.verdict == Verdict::degraded;
+    if (runs && grants.standing == grant::Standing::missing) {
+        judgement = {Verdict::degraded, grants.reason};
+    }
     if (runs && seen.daemon == Answer::present) {
         // Also of a guest that is not well: its host may be the next to fail.
         ocf::Outcome disks = check_disks(context, definition, deadline);

@@ -58,7 +58,8 @@ protected:
                        .commands = host,
                        .clock = clock,
                        .note_folder = scratch.path() / "run",
-                       .network_folder = scratch.path() / "net"});
+                       .network_folder = scratch.path() / "net",
+                       .grants = grants});
         ocf::Outcome outcome;
         for (const auto& [name, act] : action_table(agent)) {
             if (name == action) {
@@ -84,6 +85,7 @@ protected:
     testing::FakeClock clock;
     testing::FakeHost host{clock};
     ocf::Environment environment;
+    grant::Client* grants = nullptr;
     Milliseconds took{};
     hypervisor::DomainIdentity rot{"rot", "11111111-2222-3333-4444-555555555555"};
 };
