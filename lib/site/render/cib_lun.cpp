@@ -5,6 +5,8 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+
 namespace twinsite::site::cib {
 
 namespace {
@@ -78,6 +80,17 @@ std::string exported_devices(const Lun& lun) {
     return join(all, " ");
 }
 
+/// "1 3"
+std::string volume_numbers(const Lun& lun, const std::vector<std::string>& names) {
+    std::vector<std::string> numbers;
+    for (const Volume& volume : lun.volumes) {
+        if (!volume.name.empty() && std::ranges::count(names, volume.name) > 0) {
+            numbers.push_back(std::to_string(volume.number));
+        }
+    }
+    return join(numbers, " ");
+}
+
 /// "192.0.2.1:3260 [2001:db8::1]:3260"
 std::string portals(const Lun& lun) {
     std::vector<std::string> all;
@@ -100,7 +113,10 @@ Xml target_resource(const Lun& lun, const Scores& scores) {
          {"implementation", lun.target.implementation},
          {"allowed_initiators", join(lun.target.initiators, " ")},
          {"incoming_username", lun.target.chap_secret_file.empty() ? "" : lun.target.chap_user},
-         {"incoming_password_file", lun.target.chap_secret_file}});
+         {"incoming_password_file", lun.target.chap_secret_file},
+         {"grant_lun", volume_numbers(lun, {lun.target.grant_volume})},
+         {"grant_enforce", lun.has_grants() && !lun.target.grant_enforce ? "false" : ""},
+         {"external_luns", volume_numbers(lun, lun.target.external_volumes)}});
     add_operations(xml, {{.name = "start", .timeout = "60s"},
                          {.name = "stop", .timeout = "100s"},
                          {.name = "monitor", .interval = "10s", .timeout = "20s"}});

@@ -18,6 +18,18 @@ std::string number(std::int64_t value) {
     return value == 0 ? "" : std::to_string(value);
 }
 
+/// Also those that the VM does not use: it may be restarted right after a disk has moved to one.
+std::string grant_targets(const Topology& topology) {
+    std::vector<std::string> names;
+    for (const Lun& lun : topology.luns) {
+        if (lun.has_grants()) {
+            names.push_back(lun.target.iqn);
+        }
+    }
+    std::ranges::sort(names);
+    return join(names, " ");
+}
+
 Xml vm_resource(const Topology& topology, const Vm& vm, const Scores& scores) {
     const std::string id = vm_id(vm.name);
     Xml xml = primitive(id, "ocf", "twinsite", "vm");
@@ -33,7 +45,8 @@ Xml vm_resource(const Topology& topology, const Vm& vm, const Scores& scores) {
                {"monitor_scripts", join(vm.monitor_scripts, " ")},
                {"guest_check", join(vm.guest_check, " ")},
                {"storage_loss_timeout", topology.policy.leave_without_storage ? "" : "0"},
-               {"shutdown_timeout", number(vm.shutdown_timeout)}});
+               {"shutdown_timeout", number(vm.shutdown_timeout)},
+               {"grant_targets", grant_targets(topology)}});
     add_operations(xml, vm_operations(vm));
     add_pairs(xml, "meta_attributes", fmt::format("{}-meta_attributes", id),
               {{"allow-migrate", "true"},
