@@ -6,11 +6,19 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cctype>
 #include <nlohmann/json.hpp>
 
 namespace twinsite::alert {
 
 namespace {
+
+bool is_local_user(std::string_view text) {
+    return !text.empty() && text[0] != '-' && text[0] != '.' &&
+           std::ranges::all_of(text, [](unsigned char c) {
+               return std::isalnum(c) != 0 || c == '-' || c == '_' || c == '.' || c == '+';
+           });
+}
 
 bool is_mail_address(std::string_view text) {
     const auto at = text.find('@');
@@ -65,7 +73,9 @@ Result<process::Command> webhook(const Message& message, const std::string& file
                             fmt::format("url = {}\ndata-raw = {}\n"
                                         "header = \"Content-Type: application/json\"\n"
                                         "fail\nsilent\nshow-error\nmax-time = 15\nproto = "
-                                        "\"=http,https\"\noutput = \"/dev/null\"\n",
+                                        "\"=http,https\"\noutput = \"/dev/null\"\n"
+                                        "globoff\nretry = 2\nretry-max-time = 5\n"
+                                        "write-out = \"%{{http_code}}\"\n",
                                         config_value(one_line(address)), config_value(body.dump())),
                             {}};
 }
@@ -76,13 +86,28 @@ Result<process::Command> delivery(const Message& message, const std::string& rec
     if (recipient.starts_with('/')) {
         return webhook(message, recipient);
     }
-    if (is_mail_address(recipient)) {
+    if (is_mail_address(recipient) || is_local_user(recipient)) {
         return mail(message, recipient);
     }
     return fail(ErrorKind::invalid_config,
                 fmt::format("the recipient \"{}\" is neither an email address nor a file "
                             "containing a webhook URL: pcs alert recipient add ID value=...",
                             printable(recipient)));
+}
+
+Status deliver(const Message& message, const std::string& recipient, process::CommandRunner& runner,
+               const Deadline& deadline) {
+    const process::Command command = TRY(delivery(message, recipient));
+    const std::string status = TRY(runner.run_ok(command, deadline));
+    // curl fails only from 400 on. Following a redirect would turn the POST into a GET.
+    if (recipient.starts_with('/') && !parse_integer(status, 200, 299)) {
+        return fail(
+            ErrorKind::protocol,
+            fmt::format(
+                "the webhook answered with HTTP status {}: if it has moved, put its new URL in {}",
+                printable(status), recipient));
+    }
+    return {};
 }
 
 } // namespace twinsite::alert

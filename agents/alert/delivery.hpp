@@ -21,4 +21,8 @@ struct Message {
 /// invalid_config for what is neither.
 Result<process::Command> delivery(const Message& message, const std::string& recipient);
 
+/// Runs that command. Succeeds only if sendmail or the webhook has accepted the message.
+Status deliver(const Message& message, const std::string& recipient, process::CommandRunner& runner,
+               const Deadline& deadline);
+
 } // namespace twinsite::alert

@@ -3,15 +3,19 @@
 #include "agents/alert/delivery.hpp"
 #include "agents/alert/sentence.hpp"
 
+#include <twinsite/alerts/recipients.hpp>
+#include <twinsite/base/file.hpp>
 #include <twinsite/base/text.hpp>
 #include <twinsite/config/topology_file.hpp>
 #include <twinsite/log/log.hpp>
 
+#include <fmt/chrono.h>
 #include <fmt/format.h>
 #include <unistd.h>
 
 #include <array>
 #include <cstdlib>
+#include <ctime>
 #include <exception>
 #include <optional>
 #include <string>
@@ -51,12 +55,43 @@ std::vector<std::string> members(process::CommandRunner& runner, const Deadline&
     return names ? split(*names) : std::vector<std::string>{};
 }
 
+Status send(const std::string& sentence, const std::optional<site::Topology>& sites,
+            const std::string& local, const Deadline& deadline) {
+    const std::string time = environment("CRM_alert_timestamp");
+    const alert::Message message{
+        .cluster = sites ? sites->cluster : "cluster of " + local,
+        .sentence = sentence,
+        .time =
+            time.empty() ? fmt::format("{:%H:%M:%S}", fmt::localtime(std::time(nullptr))) : time,
+        .teller = local};
+    process::SystemCommandRunner runner;
+    const Status sent =
+        alert::deliver(message, environment("CRM_alert_recipient"), runner, deadline);
+    if (!sent) {
+        return fail(sent.error().in(fmt::format("failed to deliver the alert \"{}\"", sentence)));
+    }
+    log::info("told: {}", sentence);
+    return {};
+}
+
+Status send_test(const std::string& local) {
+    const std::string variables = TRY(read_input("-"));
+    for (const std::string& variable : split(variables, std::string_view("\0", 1))) {
+        if (const auto equals = variable.find('='); equals != std::string::npos) {
+            ::setenv(variable.substr(0, equals).c_str(), variable.substr(equals + 1).c_str(), 1);
+        }
+    }
+    return send("Test alert from " + local, topology(), local,
+                Deadline::after(SystemClock(), time_for_all));
+}
+
 Status tell(const std::string& local) {
     const alert::Event event = TRY(alert::read_event(environment));
     process::SystemCommandRunner runner;
     SystemClock clock;
     const auto deadline = Deadline::after(clock, time_for_all);
-    const bool everybody_is_told = event.kind != alert::EventKind::resource;
+    const bool everybody_is_told =
+        event.kind == alert::EventKind::node || event.kind == alert::EventKind::fencing;
     if (everybody_is_told && !alert::speaks(local, members(runner, deadline))) {
         return {};
     }
@@ -69,25 +104,16 @@ Status tell(const std::string& local) {
     if (!sentence) {
         return {};
     }
-    const alert::Message message{.cluster = sites ? sites->cluster : "cluster of " + local,
-                                 .sentence = *sentence,
-                                 .time = environment("CRM_alert_timestamp"),
-                                 .teller = local};
-    const auto command = TRY(alert::delivery(message, environment("CRM_alert_recipient")));
-    const auto sent = runner.run_ok(command, deadline);
-    if (!sent) {
-        return fail(sent.error().in(fmt::format("failed to deliver the alert \"{}\"", *sentence)));
-    }
-    log::info("told: {}", *sentence);
-    return {};
+    return send(*sentence, sites, local, deadline);
 }
 
 } // namespace
 
-int main() {
+int main(int argc, char** argv) {
     const log::Session session({.name = "twinsite-alert", .use_syslog = true});
     try {
-        const auto told = tell(local_name());
+        const bool test = argc == 2 && std::string_view(argv[1]) == alerts::test_argument;
+        const auto told = test ? send_test(local_name()) : tell(local_name());
         if (!told) {
             log::error("{}", told.error().message);
         }

@@ -1,5 +1,6 @@
 #include "agents/alert/sentence.hpp"
 
+#include <twinsite/alerts/recipients.hpp>
 #include <twinsite/base/text.hpp>
 #include <twinsite/site/ids.hpp>
 #include <twinsite/xml/document.hpp>
@@ -17,7 +18,8 @@ namespace {
 EventKind kind_of(std::string_view name) {
     for (const auto& [known, kind] : {std::pair{"node", EventKind::node},
                                       {"fencing", EventKind::fencing},
-                                      {"resource", EventKind::resource}}) {
+                                      {"resource", EventKind::resource},
+                                      {alerts::instance_kind, EventKind::instance}}) {
         if (name == known) {
             return kind;
         }
@@ -39,8 +41,17 @@ std::string fencing_action(std::string task, std::string_view description) {
 constexpr int degraded = 190;
 constexpr int degraded_promoted = 191;
 
+/// Pacemaker cancels the recurring monitors before every stop, migration and role change, and
+/// raises an alert for each. Its exit code is left over from an earlier run.
+bool has_result(const Event& event) {
+    constexpr int pending = -1;
+    constexpr int cancelled = 1;
+    return event.execution != pending && event.execution != cancelled;
+}
+
 bool is_degraded(const Event& event) {
-    return event.exit_code == degraded || event.exit_code == degraded_promoted;
+    return event.execution == 0 &&
+           (event.exit_code == degraded || event.exit_code == degraded_promoted);
 }
 
 bool is_failure(const Event& event) {
@@ -85,12 +96,19 @@ std::optional<std::string> about_node(const Event& event) {
                : std::nullopt;
 }
 
-std::optional<std::string> about_fencing(const Event& event) {
+std::optional<std::string> about_fencing(const Event& event, const site::Topology* topology) {
     if (event.task == "on" && event.exit_code == 0) {
         return {};
     }
     if (event.task != "off" && event.task != "reboot" && event.task != "on") {
         return {}; // a fence device was registered
+    }
+    if (event.exit_code == 0 && topology != nullptr &&
+        topology->policy.isolation == site::Isolation::arbitrated) {
+        // Pacemaker does not say which fencing level succeeded.
+        return fmt::format(
+            "{} was fenced ({}), or is contained in the other partition; see twinsite status",
+            event.node, event.task);
     }
     if (event.exit_code == 0) {
         return fmt::format("{} was fenced ({}): its resources will be recovered on other nodes",
@@ -114,7 +132,11 @@ std::string home_left(const Event& event, const site::Topology& topology) {
         return found != all.end() && found->home != node->site ? found->home : std::string();
     };
     if (event.task == "promote") {
-        return away(topology.luns, site::mirror_id);
+        // A converged LUN is normally promoted in both sites.
+        const bool converged = std::ranges::any_of(topology.luns, [&](const site::Lun& lun) {
+            return lun.converged() && site::mirror_id(lun.name) == event.resource;
+        });
+        return converged ? "" : away(topology.luns, site::mirror_id);
     }
     return event.task == "start" || event.task == "migrate_from" ? away(topology.vms, site::vm_id)
                                                                  : std::string();
@@ -221,7 +243,7 @@ std::string failure_reason(const Event& event, process::CommandRunner& runner, C
 }
 
 bool has_reason(const Event& event) {
-    return event.kind == EventKind::resource && is_failure(event);
+    return event.kind == EventKind::resource && has_result(event) && is_failure(event);
 }
 
 bool speaks(const std::string& local, const std::vector<std::string>& members) {
@@ -235,9 +257,16 @@ std::optional<std::string> sentence(const Event& event, const site::Topology* to
     case EventKind::node:
         return about_node(event);
     case EventKind::fencing:
-        return about_fencing(event);
+        return about_fencing(event, topology);
     case EventKind::resource:
-        return about_resource(event, topology, reason);
+        return has_result(event) ? about_resource(event, topology, reason) : std::nullopt;
+    case EventKind::instance:
+        if (const std::string text =
+                alerts::describe_instance(event.task, called(event.resource), event.node);
+            !text.empty()) {
+            return text + "; see twinsite status";
+        }
+        break;
     case EventKind::other:
         break;
     }

@@ -21,7 +21,8 @@ enum class EventKind {
     node,
     fencing,
     resource,
-    other, ///< changes of node attributes, and what later versions may tell
+    other,    ///< changes of node attributes, and what later versions may tell
+    instance, ///< from twinsited; the task is the instance's state
 };
 
 struct Event {

@@ -118,7 +118,18 @@ TEST_F(AlertAgent, a_service_that_refuses_is_an_error_that_keeps_the_secret) {
     EXPECT_EQ(told.exit_code, 1);
     EXPECT_THAT(told.err, HasSubstr("failed to deliver the alert \"VM rot failed"));
     EXPECT_THAT(told.err, HasSubstr("500"));
+    EXPECT_GT(chat.calls().size(), 1U) << "a temporary error is retried";
     EXPECT_THAT(told.err, ::testing::Not(HasSubstr("secret")));
+}
+
+TEST_F(AlertAgent, only_a_2xx_answer_counts_as_delivered) {
+    for (const int status : {202, 204, 301, 302, 304, 307, 404}) {
+        ChatService chat(status);
+        const auto told = tell(killed, scratch.write("hook", chat.address(), 0600));
+        EXPECT_EQ(told.exit_code, status < 300 ? 0 : 1) << status << told.err;
+        EXPECT_THAT(told.err, HasSubstr(status < 300 ? "told: " : std::to_string(status)));
+        EXPECT_EQ(chat.calls().size(), 1U);
+    }
 }
 
 TEST_F(AlertAgent, what_wakes_nobody_is_sent_to_nobody) {

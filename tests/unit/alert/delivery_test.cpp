@@ -24,6 +24,11 @@ TEST(AlertDelivery, a_mail_has_the_sentence_in_its_subject_and_no_header_of_some
     EXPECT_THAT(command.input, HasSubstr("\n\n03:12:05, reported by rz1-b.\n"));
 }
 
+TEST(AlertDelivery, a_local_user_is_a_recipient) {
+    EXPECT_THAT(delivery(message, "root").value().argv,
+                ::testing::ElementsAre("/usr/sbin/sendmail", "-i", "--", "root"));
+}
+
 TEST(AlertDelivery, the_address_of_a_webhook_is_a_secret) {
     const testing::ScratchDirectory scratch;
     const auto file = scratch.write("hook", "https://chat.example/T0/secret\n", 0600);
@@ -39,7 +44,7 @@ TEST(AlertDelivery, the_address_of_a_webhook_is_a_secret) {
 
 TEST(AlertDelivery, what_is_no_recipient_is_said) {
     for (const char* recipient :
-         {"", "ops", "-f@example.com", "a@b c", "a@b,c@d", "@example.com"}) {
+         {"", "-t", "|cat", "./hook", "-f@example.com", "a@b c", "a@b,c@d", "@example.com"}) {
         const auto command = delivery(message, recipient);
         ASSERT_FALSE(command) << recipient;
         EXPECT_THAT(command.error().message, HasSubstr("neither an email address nor a file"));

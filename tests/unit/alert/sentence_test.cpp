@@ -105,6 +105,40 @@ TEST(AlertSentence, each_event_in_one_sentence) {
     }
 }
 
+TEST(AlertSentence, a_cancelled_or_pending_action_has_no_result) {
+    for (const char* status : {"1", "-1"}) {
+        for (const char* code : {"0", "1", "8", "190", "191", "193"}) {
+            const Event event = event_of({{"kind", "resource"},
+                                          {"rsc", "vm_rot"},
+                                          {"task", "monitor"},
+                                          {"interval", "10000"},
+                                          {"status", status},
+                                          {"rc", code}});
+            EXPECT_FALSE(has_reason(event));
+            EXPECT_EQ(sentence(event, nullptr, ""), std::nullopt) << status << " " << code;
+        }
+    }
+}
+
+TEST(AlertSentence, the_second_promotion_of_a_converged_lun_is_normal) {
+    site::Topology topology = testing::example_topology();
+    for (site::Lun& lun : topology.luns) {
+        lun.target = {};
+    }
+    const Event event = event_of(
+        {{"kind", "resource"}, {"node", "rz2-a"}, {"rsc", "mirror_red"}, {"task", "promote"}});
+    EXPECT_EQ(sentence(event, &topology, ""), std::nullopt);
+}
+
+TEST(AlertSentence, no_recovery_is_promised_for_a_node_that_may_only_be_contained) {
+    site::Topology topology = testing::example_topology();
+    topology.policy.isolation = site::Isolation::arbitrated;
+    EXPECT_EQ(
+        sentence(event_of({{"kind", "fencing"}, {"node", "rz2-a"}, {"task", "off"}}), &topology,
+                 ""),
+        "rz2-a was fenced (off), or is contained in the other partition; see twinsite status");
+}
+
 TEST(AlertSentence, one_node_speaks_of_what_all_are_told) {
     const std::vector<std::string> members{"rz2-b", "rz1-b", "rz2-a"};
     EXPECT_TRUE(speaks("rz1-b", members));
