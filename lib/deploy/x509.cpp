@@ -153,6 +153,10 @@ Result<std::string> issue(const std::string& authority, const Subject& subject, 
     TRY(checked(gnutls_x509_crt_set_key_purpose_oid(
         certificate.get(), subject.server ? GNUTLS_KP_TLS_WWW_SERVER : GNUTLS_KP_TLS_WWW_CLIENT,
         0)));
+    if (subject.server && subject.also_client) {
+        TRY(checked(
+            gnutls_x509_crt_set_key_purpose_oid(certificate.get(), GNUTLS_KP_TLS_WWW_CLIENT, 0)));
+    }
     for (const std::string& name : subject.names) {
         const std::string ip = packed_ip(name);
         const auto data = datum_of(ip.empty() ? name : ip);

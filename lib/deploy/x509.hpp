@@ -26,6 +26,7 @@ struct Subject {
     std::vector<std::string> names; ///< host names and IP addresses; the first is the common name
     std::string public_key;
     bool server = false; ///< otherwise a client
+    bool also_client = false;
 };
 
 Result<std::string> issue(const std::string& authority, const Subject& subject, std::int64_t now,
