@@ -4,7 +4,7 @@ pkg_check_modules(libqb REQUIRED IMPORTED_TARGET libqb)
 twinsite_library(
   daemon_service
   SOURCES event_loop.cpp health.cpp health_watch.cpp kernel_events.cpp mailbox.cpp metrics.cpp
-          metrics_server.cpp options.cpp sensors.cpp watch.cpp watchlist.cpp
+          metrics_server.cpp options.cpp sensors.cpp smart.cpp watch.cpp watchlist.cpp
   LINK twinsite_attrd twinsite_config twinsite_daemon twinsite_executor twinsite_hypervisor twinsite_log twinsite_network
        twinsite_process
   PRIVATE PkgConfig::libqb PkgConfig::microhttpd nlohmann_json::nlohmann_json)

@@ -45,10 +45,19 @@ void worsen(Symptom& symptom, Level level, std::string reason) {
 Symptom of_disks(const std::vector<DiskReading>& disks) {
     Symptom symptom;
     for (const DiskReading& disk : disks) {
+        if (disk.missing) {
+            worsen(
+                symptom, disk.failing ? Level::red : Level::yellow,
+                fmt::format(
+                    "{}{} no longer responds (if it was removed, run systemctl reload twinsited)",
+                    disk.name, disk.serial.empty() ? "" : ", serial number " + disk.serial + ","));
+        }
         worsen(symptom, disk.failing ? Level::red : Level::green,
                disk.name + " reports that it is failing");
         worsen(symptom, disk.worn ? Level::yellow : Level::green,
                disk.name + " is worn out or has unreadable sectors");
+        worsen(symptom, disk.hot ? Level::yellow : Level::green,
+               disk.name + " is outside its temperature range");
     }
     return symptom;
 }
@@ -136,7 +145,7 @@ Symptoms diagnose(const Reading& now, const Reading& earlier, const std::set<std
     if (!now.link_errors.empty()) {
         found["network"] = of_links(now, earlier);
     }
-    if (now.disks) {
+    if (now.disks && !now.disks->empty()) {
         found["disks"] = of_disks(*now.disks);
     }
     if (now.stalled_percent) {
@@ -147,7 +156,33 @@ Symptoms diagnose(const Reading& now, const Reading& earlier, const std::set<std
     return found;
 }
 
+/// Device names can change at boot, so disks are identified by serial number. A new disk with the
+/// name of an absent one has replaced it.
+void Health::add_absent_disks(Reading& reading) {
+    if (!reading.disks) {
+        return;
+    }
+    const auto among = [](const std::vector<DiskReading>& all, const DiskReading& disk) {
+        return std::ranges::any_of(all, [&](const DiskReading& each) {
+            return each.serial == disk.serial && (!disk.serial.empty() || each.name == disk.name);
+        });
+    };
+    const std::vector<DiskReading> present = *reading.disks;
+    for (DiskReading known : disks_) {
+        const bool replaced = std::ranges::any_of(present, [&](const DiskReading& each) {
+            return each.name == known.name && !among(disks_, each);
+        });
+        if (!replaced && !among(present, known)) {
+            known.missing = !reading.standby_disks.contains(known.name);
+            known.hot = false;
+            reading.disks->push_back(std::move(known));
+        }
+    }
+    disks_ = *reading.disks;
+}
+
 void Health::take(Reading reading, TimePoint now) {
+    add_absent_disks(reading);
     for (const Alarm& alarm : reading.alarms) {
         if (!alarm.raised) {
             wired_.insert(alarm.sensor);
@@ -217,6 +252,13 @@ std::string Health::to_text() const {
     for (const std::string& sensor : wired_) {
         text += fmt::format("wired\t{}\n", sensor);
     }
+    for (const DiskReading& disk : disks_) {
+        text += fmt::format("disk\t{}\t{}\t{}\n",
+                            disk.failing ? "failing"
+                            : disk.worn  ? "worn"
+                                         : "good",
+                            disk.name, disk.serial);
+    }
     return text;
 }
 
@@ -225,6 +267,11 @@ void Health::restore(std::string_view text, TimePoint now) {
         const auto words = split(line, "\t");
         if (words.size() == 2 && words[0] == "wired") {
             wired_.insert(words[1]);
+        } else if (words.size() >= 3 && words[0] == "disk") {
+            disks_.push_back({.name = words[2],
+                              .failing = words[1] == "failing",
+                              .worn = words[1] == "worn",
+                              .serial = words.size() > 3 ? words[3] : ""});
         } else if (words.size() >= 4 && words[0] == "part") {
             const auto* level = std::ranges::find(level_names, words[2]);
             const auto times = parse_integer(words[3], 0, 2);

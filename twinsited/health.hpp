@@ -34,6 +34,9 @@ struct DiskReading {
     std::string name;
     bool failing = false; ///< by its own judgement
     bool worn = false;    ///< sectors that cannot be read, or flash that is used up
+    bool hot = false;
+    std::string serial{};
+    bool missing = false; ///< it no longer responds; the other members are its last reading
 };
 
 struct Alarm {
@@ -53,6 +56,7 @@ struct Reading {
     std::vector<Alarm> alarms{};
     std::map<std::string, std::uint64_t> link_errors{}; ///< by interface
     std::optional<std::int64_t> stalled_percent{}; ///< all tasks waited for memory, last minute
+    std::set<std::string> standby_disks{};
 };
 
 /// EARLIER is up to sixty readings old. Only alarms of WIRED sensors count: boards raise them for
@@ -84,10 +88,12 @@ private:
         bool known = false; ///< at the last reading
     };
     void take(Part& part, const Symptom& seen, TimePoint now) const;
+    void add_absent_disks(Reading& reading);
 
     Milliseconds hold_;
     std::deque<Reading> readings_;
-    std::set<std::string> wired_; ///< seen without an alarm once
+    std::set<std::string> wired_;    ///< seen without an alarm once
+    std::vector<DiskReading> disks_; ///< all that were seen and not replaced
     std::map<std::string, Part> parts_;
 };
 

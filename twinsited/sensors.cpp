@@ -6,7 +6,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <nlohmann/json.hpp>
 #include <system_error>
 
 namespace twinsite::daemon {
@@ -14,12 +13,10 @@ namespace twinsite::daemon {
 namespace {
 
 namespace fs = std::filesystem;
-using nlohmann::json;
 
 /// Its timer runs every five minutes.
 constexpr std::chrono::minutes oldest_smart{30};
 constexpr std::size_t longest_smart = 16UL * 1024UL * 1024UL;
-constexpr Milliseconds smartctl_timeout{20'000};
 
 /// Sorted, so that the same trouble gets the same words each time.
 std::vector<fs::path> entries_of(const fs::path& folder) {
@@ -87,62 +84,25 @@ void read_memory(const fs::path& controllers, Reading& reading) {
     }
 }
 
-std::optional<std::vector<DiskReading>> read_smart(const fs::path& file) {
+void read_smart(const fs::path& file, Reading& reading) {
     std::error_code error;
     const auto written = fs::last_write_time(file, error);
     const auto text = read_file(file, longest_smart);
     if (error || !text ||
         std::chrono::abs(fs::file_time_type::clock::now() - written) > oldest_smart) {
-        return std::nullopt;
+        return;
     }
-    std::vector<DiskReading> disks;
+    std::vector<DiskReading>& disks = reading.disks.emplace();
     for (const std::string_view line : lines(*text)) {
         if (auto disk = parse_smart(line)) {
             disks.push_back(std::move(*disk));
+        } else if (auto name = parse_standby_disk(line)) {
+            reading.standby_disks.insert(std::move(*name));
         }
     }
-    return disks.empty() ? std::nullopt : std::optional(disks);
-}
-
-/// Null where DOCUMENT has anything else than objects on the way.
-const json& at(const json& document, std::initializer_list<const char*> keys) {
-    static const json null;
-    const json* here = &document;
-    for (const char* key : keys) {
-        const auto found = here->find(key);
-        here = found == here->end() ? &null : &*found;
-    }
-    return *here;
-}
-
-std::string text_of(const json& value) {
-    return value.is_string() ? value.get<std::string>() : "";
-}
-
-bool has_bad_sectors(const json& attribute) {
-    constexpr int pending = 197;
-    constexpr int uncorrectable = 198;
-    const json& count = at(attribute, {"raw", "value"});
-    return (at(attribute, {"id"}) == pending || at(attribute, {"id"}) == uncorrectable) &&
-           count.is_number() && count > 0;
 }
 
 } // namespace
-
-std::optional<DiskReading> parse_smart(std::string_view text) {
-    constexpr int used_up_percent = 100;
-    const json document = json::parse(text, nullptr, false);
-    const json& passed = at(document, {"smart_status", "passed"});
-    if (!passed.is_boolean()) {
-        return std::nullopt;
-    }
-    const json& used = at(document, {"nvme_smart_health_information_log", "percentage_used"});
-    const json& table = at(document, {"ata_smart_attributes", "table"});
-    return DiskReading{.name = printable(text_of(at(document, {"device", "info_name"}))),
-                       .failing = !passed.get<bool>(),
-                       .worn = (used.is_number() && used >= used_up_percent) ||
-                               std::any_of(table.begin(), table.end(), has_bad_sectors)};
-}
 
 std::optional<std::int64_t> pressure_value(std::string_view text, std::string_view kind,
                                            std::string_view key) {
@@ -158,9 +118,9 @@ std::optional<std::int64_t> pressure_value(std::string_view text, std::string_vi
 }
 
 Reading read_sensors(const fs::path& root) {
-    Reading reading{.disks = read_smart(root / smart_file),
-                    .stalled_percent = pressure_value(
+    Reading reading{.stalled_percent = pressure_value(
                         read_file(root / "proc/pressure/memory").value_or(""), "full", "avg60")};
+    read_smart(root / smart_file, reading);
     read_memory(root / "sys/devices/system/edac/mc", reading);
     for (const fs::path& chip : entries_of(root / "sys/class/hwmon")) {
         read_chip(chip, reading.alarms);
@@ -174,26 +134,6 @@ Reading read_sensors(const fs::path& root) {
         }
     }
     return reading;
-}
-
-Status read_disks(const fs::path& root, process::CommandRunner& runner, const Clock& clock) {
-    // Its exit code is a mask of what is wrong with the disk.
-    const auto smartctl = [&](std::vector<std::string> argv) {
-        argv.insert(argv.begin(), {"smartctl", "--json=c"});
-        return runner.run({std::move(argv), {}, {}}, Deadline::after(clock, smartctl_timeout));
-    };
-    const json scan = json::parse(TRY(smartctl({"--scan-open"})).out, nullptr, false);
-    std::string text;
-    for (const json& device : at(scan, {"devices"})) {
-        const std::string name = text_of(at(device, {"name"}));
-        const auto said = name.starts_with('/')
-                              ? smartctl({"--nocheck=standby", "--health", "--attributes",
-                                          "--device=" + text_of(at(device, {"type"})), name})
-                              : process::Output();
-        text += said ? fmt::format("{}\n", trim(said->out)) : "";
-    }
-    TRY(make_state_folder((root / smart_file).parent_path()));
-    return replace_file(root / smart_file, text, 0600);
 }
 
 } // namespace twinsite::daemon

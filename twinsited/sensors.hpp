@@ -27,6 +27,8 @@ Status read_disks(const std::filesystem::path& root, process::CommandRunner& run
 
 /// Of "smartctl --json --health --attributes". Nullopt when it has no verdict.
 [[nodiscard]] std::optional<DiskReading> parse_smart(std::string_view json);
+/// The name of the disk, if smartctl skipped it so as not to spin it up.
+[[nodiscard]] std::optional<std::string> parse_standby_disk(std::string_view text);
 
 /// The whole number of KEY in the line KIND of a file in /proc/pressure.
 [[nodiscard]] std::optional<std::int64_t>

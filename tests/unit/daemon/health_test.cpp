@@ -6,6 +6,7 @@
 
 #include <twinsite/base/file.hpp>
 
+#include <fmt/format.h>
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -180,6 +181,82 @@ TEST(RedSites, are_never_two) {
     EXPECT_TRUE(may_be_red("rz2", {"rz2"}));
     EXPECT_FALSE(may_be_red("rz1", {"rz2"}));
     EXPECT_NE(may_be_red("rz1", {"rz1", "rz2"}), may_be_red("rz2", {"rz1", "rz2"}));
+}
+
+std::string disk(const std::string& name, const std::string& serial, bool passed) {
+    return R"({"device":{"info_name":")" + name + R"("},"serial_number":")" + serial +
+           R"(","smart_status":{"passed":)" + (passed ? "true" : "false") + "}}\n";
+}
+
+TEST_F(HostHealth, a_failing_disk_that_disappears_stays_red_until_it_is_replaced) {
+    set(smart_file, disk("/dev/sda", "BAD", false) + disk("/dev/sdb", "GOOD", true));
+    EXPECT_EQ(after(3), red);
+    set(smart_file, disk("/dev/sdb", "GOOD", true));
+    EXPECT_EQ(after(1000), red);
+    const std::string saved = health.to_text();
+    health = Health(1h);
+    health.restore(saved, now);
+    set(smart_file, disk("/dev/sda", "GOOD", true));
+    EXPECT_EQ(after(1000), red) << "after a reboot, the other disk has its name";
+    set(smart_file, disk("/dev/sda", "NEW", true) + disk("/dev/sdb", "GOOD", true));
+    EXPECT_EQ(after(360), green);
+}
+
+TEST_F(HostHealth, a_good_disk_may_be_in_standby_but_must_not_disappear) {
+    set(smart_file, disk("/dev/sda", "A", true));
+    after(1);
+    set(smart_file,
+        smart(R"j("smartctl":{"messages":[{"string":"Device is in STANDBY mode, exit(2)"}]})j"));
+    EXPECT_EQ(after(10), green);
+    set(smart_file, "");
+    EXPECT_EQ(after(3), yellow);
+    EXPECT_THAT(health.shown().at("disks").reason,
+                ::testing::StartsWith("/dev/sda, serial number A, no longer responds"));
+}
+
+TEST_F(HostHealth, wear_and_damage_mean_the_same_for_ata_sas_and_nvme) {
+    const std::string passed = R"("smart_status":{"passed":true},)";
+    const std::string failed = R"("smart_status":{"passed":false},)";
+    const auto ata = [](int id, const char* name, int value, int raw, const char* when = "") {
+        return fmt::format(R"("ata_smart_attributes":{{"table":[{{"id":{},"name":"{}",)"
+                           R"("value":{},"raw":{{"value":{}}},"when_failed":"{}"}}]}})",
+                           id, name, value, raw, when);
+    };
+    const auto nvme = [](int warning, int used, int errors) {
+        return fmt::format(R"("nvme_smart_health_information_log":{{"critical_warning":{},)"
+                           R"("percentage_used":{},"media_errors":{}}})",
+                           warning, used, errors);
+    };
+    const std::vector<std::pair<std::string, Level>> table{
+        {passed + ata(231, "SSD_Life_Left", 0, 0), yellow},
+        {passed + ata(231, "SSD_Life_Left", 1, 99), green},
+        {passed + ata(231, "Temperature_Celsius", 0, 0), green},
+        {passed + ata(202, "Percent_Lifetime_Remain", 0, 100), yellow},
+        {passed + ata(177, "Wear_Leveling_Count", 1, 3000), yellow},
+        {passed + ata(230, "Media_Wearout_Indicator", 1, 1), green},
+        {passed + ata(198, "Host_Reads_GiB", 100, 5000), green},
+        {passed + ata(187, "Reported_Uncorrect", 99, 1), yellow},
+        {failed + ata(177, "Wear_Leveling_Count", 4, 3000, "now"), yellow},
+        {failed + ata(5, "Reallocated_Sector_Ct", 4, 3000, "now"), red},
+        {passed + nvme(0, 3, 7), yellow},
+        {failed + nvme(4, 101, 0), yellow},
+        {failed + nvme(2, 3, 0), yellow},
+        {failed + nvme(4, 3, 0), red},
+        {failed + nvme(4, 101, 9), red},
+        {failed + nvme(5, 101, 0), red},
+        {failed + nvme(8, 101, 0), red},
+        {passed + R"("scsi_grown_defect_list":2)", green},
+        {passed + R"("scsi_grown_defect_list":260)", yellow},
+        {passed + R"("scsi_error_counter_log":{"read":{"total_uncorrected_errors":5}})", yellow},
+        {passed + R"("scsi_percentage_used_endurance_indicator":100)", yellow},
+        {R"("smart_status":{"passed":false,"scsi":{"asc":93,"ascq":115}})", yellow},
+        {R"("smart_status":{"passed":false,"scsi":{"asc":93,"ascq":16}})", red}};
+    for (const auto& [text, level] : table) {
+        health = Health(1h);
+        set(smart_file, smart(text));
+        after(3);
+        EXPECT_EQ(health.shown().at("disks").level, level) << text;
+    }
 }
 
 TEST_F(HostHealth, smartctl_is_asked_for_each_disk_without_waking_it) {
