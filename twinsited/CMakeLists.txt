@@ -9,3 +9,8 @@ twinsite_library(
        twinsite_process
   PRIVATE PkgConfig::libqb PkgConfig::microhttpd nlohmann_json::nlohmann_json)
 twinsite_program(twinsited OUTPUT twinsited DESTINATION ${CMAKE_INSTALL_SBINDIR} SOURCES main.cpp LINK twinsite_daemon_service)
+
+# In sbin, because libvirtd's AppArmor profile does not let a hook run programs in libexec.
+twinsite_program(libvirt_hook OUTPUT twinsite-libvirt-hook DESTINATION ${CMAKE_INSTALL_SBINDIR} SOURCES libvirt_hook.cpp
+                 LINK twinsite_guard twinsite_log)
+install(PROGRAMS ${PROJECT_SOURCE_DIR}/share/libvirt/twinsite DESTINATION ${CMAKE_INSTALL_FULL_SYSCONFDIR}/libvirt/hooks/qemu.d)

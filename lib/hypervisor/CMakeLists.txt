@@ -7,6 +7,6 @@ twinsite_library(
   SOURCES definition.cpp disk_drift.cpp domain.cpp guest_process.cpp libvirt.cpp
           libvirt_connection.cpp libvirt_events.cpp libvirt_launch.cpp libvirt_maintenance.cpp
           libvirt_migration.cpp libvirt_state.cpp libvirt_target.cpp outgoing_connections.cpp
-          process_folder.cpp resource_mark.cpp status_files.cpp storage_probe.cpp
+          live_domain.cpp process_folder.cpp resource_mark.cpp status_files.cpp storage_probe.cpp
   LINK twinsite_base twinsite_initiator twinsite_xml Threads::Threads
   PRIVATE PkgConfig::libvirt nlohmann_json::nlohmann_json ${CMAKE_DL_LIBS})
