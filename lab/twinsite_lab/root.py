@@ -18,7 +18,7 @@ drbd-utils tgt targetcli-fb dbus open-iscsi libiscsi-bin lvm2 thin-provisioning-
 resource-agents fence-agents snmp snmpd libxml2-utils
 kmod iproute2 ethtool iputils-ping iputils-arping procps psmisc openssh-server tini iptables tcpdump strace bc jq python3
 libsnmp40 libnl-route-3-200 libqb100 libcurl4 libmicrohttpd12 libasan8 libubsan1
-busybox-static qemu-guest-agent openssl virtinst gnutls-bin
+busybox-static qemu-guest-agent openssl virtinst gnutls-bin restic e2fsprogs fdisk
 """.split()
 
 # Per suite: the fmt of the programs that are built under the sanitizers, and the parts of libvirt that became packages.
