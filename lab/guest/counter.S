@@ -12,7 +12,8 @@
 # take the machine from the clusters that are to help them.
 #
 # With JOURNAL each number is first written to a sector of its own, by the virtio driver: lab/node/journal
-# compares such a disk block by block.
+# compares such a disk block by block. With INSTANCES each boot takes the next sector and first writes every number
+# there, which shows an old instance's write even if a newer instance overwrites the counter.
 
         .code16
         .set    buffer, 0x8000
@@ -82,6 +83,9 @@ again:
 .ifdef JOURNAL
         movw    $1, sector
 .endif
+.ifdef INSTANCES
+        movb    $1, sector
+.endif
         movb    $0x42, %ah              # extended read
         movw    $read_text, %bp
         call    transfer
@@ -97,6 +101,21 @@ again:
         call    transfer
         movw    $1, sector
 count:
+.endif
+.ifdef INSTANCES
+        movb    instance, %al
+        testb   %al, %al
+        jnz     numbered
+        movb    buffer + 4, %al         # the latest instance
+        incw    %ax
+        movb    %al, instance
+numbered:
+        movb    %al, buffer + 4
+        addb    %al, sector
+        movw    $0x4300, %ax
+        movw    $write_text, %bp
+        call    transfer
+        movb    $1, sector
 .endif
         movw    $0x4300, %ax            # extended write, no verify
         movw    $write_text, %bp
@@ -200,6 +219,9 @@ read_text:      .asciz "read error\n"
 write_text:     .asciz "write error\n"
 drive:          .byte 0
 status:         .byte 0
+.ifdef INSTANCES
+instance:       .byte 0
+.endif
 port:           .word 0
 available:      .word 0                 # where that ring is
 

@@ -55,6 +55,10 @@ SitePlan plan_from(const Json& topology) {
     for (const auto& [name, pdu] : pdus.items()) {
         plan.pdus.push_back(name);
     }
+    const Json& luns = topology.at("luns");
+    plan.grants = std::all_of(luns.begin(), luns.end(), [](const Json& lun) {
+        return lun.contains("target") && lun.at("target").contains("grant_volume");
+    });
     plan.witness = topology.contains("witness");
     plan.arbitrated = plan.witness && topology.at("witness").contains("etcd");
     return plan;

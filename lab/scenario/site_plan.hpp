@@ -37,6 +37,7 @@ struct SitePlan {
     std::vector<std::string> pdus;
     bool witness = false;
     bool arbitrated = false;
+    bool grants = false; ///< on every LUN
 
     [[nodiscard]] std::string site_of(const std::string& node) const;
     [[nodiscard]] std::vector<std::string> guest_names() const;

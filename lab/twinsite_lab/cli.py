@@ -111,7 +111,7 @@ def up(arguments):
     programs.install(arguments.build, arguments.suite, arguments.packages)
     remote.make_keys()
     real = arguments.guest_image and RealGuests(arguments.guest_image, arguments.guest_vm or list(layout.vms), arguments.guest_mib)
-    files.make_disks(layout, arguments.empty, real)
+    files.make_disks(layout, arguments.empty, real, arguments.instance_sectors)
     files.lay_out_etc(layout, twinsite, arguments.empty, real)
     files.lay_out_nodes(layout)
     for node in layout.nodes.values():
@@ -159,7 +159,8 @@ def quick_start(arguments: argparse.Namespace) -> None:
 
 
 def lay_out_topology(arguments):
-    if not (arguments.majority or arguments.arbitrated or arguments.two_feeds or arguments.bmc):
+    if not (arguments.majority or arguments.arbitrated or arguments.two_feeds or arguments.bmc
+            or arguments.no_grants or arguments.default_timeouts):
         shutil.copyfile(arguments.topology, STATE / "topology.json")
         return
     topology = json.loads(Path(arguments.topology).read_text())
@@ -170,6 +171,12 @@ def lay_out_topology(arguments):
         for node in topology["nodes"].values():
             if not node.get("remote"):
                 node["watchdog"] = "/dev/watchdog1"
+    if arguments.no_grants:
+        for lun in topology["luns"].values():
+            lun.get("target", {}).pop("grant_volume", None)
+    if arguments.default_timeouts:
+        for vm in topology["vms"].values():
+            vm.pop("shutdown_timeout", None)
     if arguments.two_feeds:
         pdu.add_second_feeds(topology)
     if arguments.bmc:
@@ -369,6 +376,9 @@ def parser():
     command.add_argument("--two-feeds", action="store_true",
                          help="nodes with two supplies take the second from a second PDU of their site")
     command.add_argument("--bmc", action="store_true", help="every node has a Redfish BMC, which is tried before its outlets")
+    command.add_argument("--no-grants", action="store_true", help="ignore the topology's grant volumes")
+    command.add_argument("--default-timeouts", action="store_true", help="ignore the topology's shutdown timeouts")
+    command.add_argument("--instance-sectors", action="store_true", help="each boot of a guest also writes to its own sector")
     command.add_argument("--node-mib", type=int,
                          help="memory of each node; guests are tiny then, and the topology's sizes only place them")
     command.add_argument("--guest-image", type=Path, help="guests boot this raw image; their disks need room for it")

@@ -52,9 +52,9 @@ def make_empty(path, size):
         disk.truncate(size)
 
 
-def make_disks(layout, empty, real=None):
+def make_disks(layout, empty, real=None, instance_sectors=False):
     """Both halves of a mirror begin as the same bytes: every guest's boot sector in its slice. EMPTY: as bought."""
-    image = guest_image()
+    image = guest_image("counter", *(["--defsym", "INSTANCES=1"] if instance_sectors else []))
     guest_image("journal", "--defsym", "JOURNAL=1")
     (STATE / "disks").mkdir(parents=True, exist_ok=True)
     for node in layout.nodes.values():
@@ -153,6 +153,7 @@ def lay_out_etc(layout, twinsite, empty, real=None):
     key = etc / "corosync" / "authkey"
     key.write_bytes(secrets.token_bytes(256))
     key.chmod(0o400)
+    write(etc / "twinsite" / "grant.key", secrets.token_hex(32) + "\n", 0o600)
     write(etc / "drbd.d" / "twinsite.res", render(twinsite, layout, "drbd"))
 
 

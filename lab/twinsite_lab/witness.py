@@ -28,11 +28,13 @@ wait
 
 # The isolation policy "arbitrated" has it, with a member for each URL of the topology. Its disk is the node's memory, in
 # /tmp/etcd. Each is started again when it ends. The node has no ssh: it takes its orders from a folder.
+# With /tmp/etcd/unrelated, a member that starts without data forms a cluster of its own.
 ETCD_COMMAND = """\
 mkdir -p /tmp/etcd /lab/own/orders
 members=$(for port in $PORTS; do printf 'etcd%s=http://127.0.0.1:1%s,' $port $port; done)
 for port in $PORTS; do
     while :; do
+        [ ! -e /tmp/etcd/unrelated ] || members=etcd$port=http://127.0.0.1:1$port
         GOMAXPROCS=1 /lab/own/etcd --name etcd$port --data-dir /tmp/etcd/$port --quota-backend-bytes 16777216 \
             --listen-client-urls http://$ADDRESS:$port --advertise-client-urls http://$ADDRESS:$port \
             --listen-peer-urls http://127.0.0.1:1$port --initial-advertise-peer-urls http://127.0.0.1:1$port \
