@@ -1,6 +1,9 @@
 #include "lab/campaign/kinds.hpp"
 
+#include <twinsite/base/text.hpp>
+
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 
@@ -110,6 +113,30 @@ Names the_witness(const SitePlan& plan) {
     wires.emplace_back("witness");
     return wires;
 }
+Names nodes_with_witness(const SitePlan& plan) {
+    return plan.witness ? plan.node_names : Names{};
+}
+Names protocols(const SitePlan& plan) {
+    Names groups = every_site(plan);
+    groups.insert(groups.end(), plan.node_names.begin(), plan.node_names.end());
+    return each_with({"corosync", "drbd"}, groups);
+}
+/// Without grants, nothing protects a disk from an administrator's mistakes.
+Names guests_on_any_node(const SitePlan& plan) {
+    return plan.grants ? each_with(plan.node_names, plan.guest_names()) : Names{};
+}
+/// "NODE:ADMIN:PDU:PDU". A false confirmation for a storage node would promote both copies.
+Names false_confirmations(const SitePlan& plan) {
+    Names all;
+    for (const auto& [name, node] : plan.nodes) {
+        for (const auto& [admin, other] : plan.nodes) {
+            if (plan.grants && !node.storage && other.storage) {
+                all.push_back(fmt::format("{}:{}:{}", name, admin, fmt::join(plan.pdus, ":")));
+            }
+        }
+    }
+    return all;
+}
 Names every_arbiter(const SitePlan& plan) {
     return plan.arbitrated ? each_with(plan.node_names, {"twinsite-arbiter"}) : Names{};
 }
@@ -204,6 +231,36 @@ Steps move_lun(const Fault& fault, bool home) {
                                         home ? rest_of(sites) : first_of(sites)));
 }
 
+Steps shut_down(const Fault& fault) {
+    return {{0, fault.target, "systemctl disable --now corosync pacemaker; sync",
+             std::chrono::seconds(200)},
+            plug(fault, "off").front()};
+}
+
+Steps block(const std::string& target, const char* state) {
+    return {
+        {0, every_living_node, fmt::format("/lab/source/block {} {}", state, with_spaces(target))}};
+}
+
+/// The node keeps its storage connection, and cannot be fenced.
+Steps hide_node(const Fault& fault, bool hidden) {
+    Steps steps;
+    for (const std::string& pdu : split(with_spaces(rest_of(rest_of(fault.target))))) {
+        steps.push_back({0, {}, fmt::format("power {} {}", pdu, hidden ? "hang" : "resume")});
+    }
+    steps.push_back(block("corosync:" + first_of(fault.target), hidden ? "on" : "off").front());
+    return steps;
+}
+
+Steps confirm_falsely(const Fault& fault) {
+    Steps steps = hide_node(fault, true);
+    steps.push_back(
+        {9, first_of(rest_of(fault.target)), "stonith_admin --confirm " + first_of(fault.target)});
+    // Pacemaker does not rejoin from a node that it believes to be fenced.
+    steps.push_back({fault.lasts, {}, fmt::format("power {} reset", first_of(fault.target))});
+    return steps;
+}
+
 const std::vector<FaultKind> kinds{
     {"power-cut", 10, 1, 15, every_node, [](const Fault& f) { return plug(f, "off"); },
      [](const Fault& f) { return plug(f, "on"); }},
@@ -288,6 +345,27 @@ const std::vector<FaultKind> kinds{
      [](const Fault& f) { return signal_daemon(f, "CONT"); }},
     {"etcd-slow", 3, 3, 20, wire_of_the_etcd,
      [](const Fault& f) { return disturb(f, "delay 400ms 300ms"); }, calm},
+    {"shutdown", 10, 20, 70, every_node, shut_down, [](const Fault& f) { return plug(f, "on"); }},
+    {"protocol-blocked", 12, 2, 40, protocols, [](const Fault& f) { return block(f.target, "on"); },
+     [](const Fault& f) { return block(f.target, "off"); }},
+    {"witness-unreachable", 8, 2, 40, nodes_with_witness,
+     [](const Fault& f) { return on_target(f, "ip route replace blackhole 10.77.1.9"); },
+     [](const Fault& f) { return on_target(f, "ip route flush type blackhole"); }},
+    {"virsh-create", 5, 0, 0, guests_on_any_node,
+     [](const Fault& f) {
+         return on_target(f,
+                          fmt::format("virsh create /etc/twinsite/vm/{}.xml", rest_of(f.target)));
+     },
+     nothing},
+    {"virsh-migrate", 5, 0, 0, guests_on_any_node,
+     [](const Fault& f) {
+         return Steps{{0, every_living_node,
+                       fmt::format("virsh migrate --live {} qemu+tcp://{}/system",
+                                   rest_of(f.target), first_of(f.target))}};
+     },
+     nothing},
+    {"false-confirm", 5, 25, 40, false_confirmations, confirm_falsely,
+     [](const Fault& f) { return hide_node(f, false); }},
 };
 
 } // namespace

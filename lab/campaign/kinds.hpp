@@ -4,6 +4,7 @@
 #include "lab/campaign/fault.hpp"
 #include "lab/scenario/site_plan.hpp"
 
+#include <chrono>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -18,6 +19,8 @@ struct Step {
     double after = 0;    ///< seconds since the fault began
     std::string node;    ///< whose shell runs COMMAND; empty: it is a command of lab/lab
     std::string command; ///< on a node a shell line, else words
+    /// The default allows for twinsite's commands, which first wait for pending migrations.
+    std::chrono::seconds timeout{20};
 };
 
 struct FaultKind {

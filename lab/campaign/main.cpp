@@ -26,7 +26,7 @@ struct Options {
     unsigned round = 0;
     std::string play;
     std::string policy = "keep-home";
-    std::string topology = TWINSITE_LAB_FOLDER "/config/topology.json";
+    std::string topology = TWINSITE_LAB_FOLDER "/config/grants.json";
     std::string build = TWINSITE_BUILD_FOLDER;
     std::string json_file;
     std::string logs;
@@ -34,6 +34,7 @@ struct Options {
     unsigned shrink = 0;
     unsigned keep_pause = 0;
     bool attach = false;
+    bool no_grants = false;
 };
 
 class Director {
@@ -69,7 +70,11 @@ public:
 
 private:
     static std::vector<std::string> lab_options(const Options& options) {
-        std::vector<std::string> words{"--for", "14400", "--topology", options.topology};
+        std::vector<std::string> words{"--for", "14400", "--topology", options.topology,
+                                       "--default-timeouts"};
+        if (options.no_grants) {
+            words.emplace_back("--no-grants");
+        }
         if (options.policy != "keep-home") {
             words.push_back("--" + options.policy);
         }
@@ -94,7 +99,7 @@ private:
         std::fflush(stdout);
         PlayedRound round;
         round.number = number;
-        round.result = play_round(**stage, faults, seconds(options_.timeout));
+        round.result = play_round(**stage, faults, seconds(options_.timeout), true);
         tell(round.result);
         if (!round.result.findings.empty()) {
             keep_logs(**stage, round);
@@ -135,7 +140,7 @@ private:
                 }
                 fmt::print("  retrying with fewer faults: {}\n", to_text(faults));
                 std::fflush(stdout);
-                const auto result = play_round(**stage, faults, seconds(options_.timeout));
+                const auto result = play_round(**stage, faults, seconds(options_.timeout), true);
                 tell(result);
                 if (!result.findings.empty()) {
                     start_afresh();
@@ -214,6 +219,8 @@ int main(int argc, char** argv) {
     app.add_option("--logs", options.logs, "Directory for the logs of failed rounds");
     app.add_option("--keep-pause", options.keep_pause,
                    "Also keep the logs if a VM paused for more than this many seconds");
+    app.add_flag("--no-grants", options.no_grants,
+                 "Test the isolation policy without storage grants");
     app.add_flag("--attach", options.attach, "Use the running lab and leave it running");
     try {
         app.parse(argc, argv);

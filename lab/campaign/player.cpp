@@ -9,12 +9,7 @@
 
 namespace twinsite::lab {
 
-using std::chrono::seconds;
-
 namespace {
-
-/// For twinsite's own commands, which first wait for guests that are on their way.
-constexpr seconds timeout_for_a_node{20};
 
 TimePoint moment(TimePoint began, double after) {
     return began +
@@ -58,12 +53,12 @@ Status Player::take(const Step& step) {
         return stage_.lab().order(split(step.command));
     }
     if (step.node != every_living_node) {
-        return stage_.lab().on(step.node, step.command, timeout_for_a_node).map([](const auto&) {});
+        return stage_.lab().on(step.node, step.command, step.timeout).map([](const auto&) {});
     }
     std::vector<std::jthread> threads;
     for (const std::string& node : stage_.plan().node_names) {
         threads.emplace_back([this, &node, &step] {
-            static_cast<void>(stage_.lab().on(node, step.command, timeout_for_a_node));
+            static_cast<void>(stage_.lab().on(node, step.command, step.timeout));
         });
     }
     return {};

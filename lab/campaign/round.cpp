@@ -2,6 +2,8 @@
 
 #include "lab/campaign/disks.hpp"
 #include "lab/campaign/player.hpp"
+#include "lab/campaign/status_watch.hpp"
+#include "lab/scenario/instance_watch.hpp"
 
 #include <twinsite/base/file.hpp>
 #include <twinsite/base/text.hpp>
@@ -9,6 +11,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <optional>
 #include <set>
 
 namespace twinsite::lab {
@@ -50,6 +53,29 @@ std::multiset<std::string> told_failures(const SitePlan& plan) {
     return told;
 }
 
+/// Then its guests exist twice, and only their writes are judged.
+bool is_falsely_confirmed(const std::string& node, const RoundResult& result) {
+    return std::ranges::any_of(result.faults, [&](const Fault& fault) {
+        return fault.kind == "false-confirm" && fault.target.starts_with(node + ":");
+    });
+}
+
+void judge_watches(InstanceWatch& instances, std::optional<StatusWatch>& status,
+                   RoundResult& result) {
+    for (const auto& [node, text] : instances.finish()) {
+        if (is_falsely_confirmed(node, result)) {
+            result.notes.push_back(text);
+        } else {
+            result.findings.push_back({Finding::Kind::twice, text});
+        }
+    }
+    const auto outages = status ? status->finish() : StatusWatch::Outages{};
+    result.notes.insert(result.notes.end(), outages.explained.begin(), outages.explained.end());
+    for (const std::string& outage : outages.unexplained) {
+        result.findings.push_back({Finding::Kind::status, outage});
+    }
+}
+
 /// No fault but one ends a guest on a host that lives on. An address is given up by its guard when
 /// another host has it by now.
 void judge_daemons(const SitePlan& plan, const std::multiset<std::string>& before,
@@ -62,9 +88,12 @@ void judge_daemons(const SitePlan& plan, const std::multiset<std::string>& befor
         };
         const bool deserved =
             says("while this node was frozen") ||
-            std::ranges::any_of(result.faults, [&](const Fault& fault) {
-                return fault.kind == "guest-killed" && says(fmt::format(" vm_{} ", fault.target));
-            });
+            std::ranges::any_of(result.faults,
+                                [&](const Fault& fault) {
+                                    return fault.kind == "guest-killed" &&
+                                           says(fmt::format(" vm_{} ", fault.target));
+                                }) ||
+            is_falsely_confirmed(line.substr(0, line.find(':')), result);
         if (deserved) {
             result.notes.push_back(line);
         } else {
@@ -89,6 +118,8 @@ std::string_view name_of(Finding::Kind kind) {
         return "false failures";
     case Finding::Kind::hand:
         return "a hand needed";
+    case Finding::Kind::status:
+        return "wrong status";
     }
     return "?";
 }
@@ -106,11 +137,17 @@ double RoundResult::longest_pause() const {
     return pause;
 }
 
-RoundResult play_round(Stage& stage, const std::vector<Fault>& faults, Milliseconds timeout) {
+RoundResult play_round(Stage& stage, const std::vector<Fault>& faults, Milliseconds timeout,
+                       bool check_status) {
     const TimePoint began = stage.now();
     RoundResult result;
     result.faults = faults;
     const auto told_before = told_failures(stage.plan());
+    InstanceWatch instances(stage);
+    std::optional<StatusWatch> status;
+    if (check_status) {
+        status.emplace(stage);
+    }
     Player player(stage);
     player.strike(faults);
     const TimePoint repaired = stage.now();
@@ -128,9 +165,14 @@ RoundResult play_round(Stage& stage, const std::vector<Fault>& faults, Milliseco
         if (const auto single = stage.lab().order({"instances"}, timeout); !single) {
             result.findings.push_back({Finding::Kind::twice, single.error().message});
         }
+        const auto findings = [&] { return check_status ? remaining_findings(stage) : ""; };
+        if (const auto clean = stage.wait(std::chrono::seconds(120), findings); !clean) {
+            result.findings.push_back({Finding::Kind::status, clean.error().message});
+        }
     }
     judge_guests(stage, began, result);
     result.notes = player.notes();
+    judge_watches(instances, status, result);
     judge_daemons(stage.plan(), told_before, result);
     result.seconds = seconds_between(began, stage.now());
     return result;

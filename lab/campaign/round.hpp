@@ -12,7 +12,7 @@
 namespace twinsite::lab {
 
 struct Finding {
-    enum class Kind { lost, twice, io_error, disk, false_failure, hand };
+    enum class Kind { lost, twice, io_error, disk, false_failure, hand, status };
 
     Kind kind;
     std::string text;
@@ -34,7 +34,8 @@ struct RoundResult {
 };
 
 /// Strikes on a lab where all is at home. After TIMEOUT without coming home a hand is needed, and
-/// the lab is left as it is.
-RoundResult play_round(Stage& stage, const std::vector<Fault>& faults, Milliseconds timeout);
+/// the lab is left as it is. CHECK_STATUS requires a topology that has no findings of its own.
+RoundResult play_round(Stage& stage, const std::vector<Fault>& faults, Milliseconds timeout,
+                       bool check_status = false);
 
 } // namespace twinsite::lab

@@ -21,6 +21,7 @@ SitePlan two_sites(bool witness) {
     plan.pdus = {"pdu-a"};
     plan.witness = witness;
     plan.arbitrated = witness;
+    plan.grants = witness;
     return plan;
 }
 
@@ -53,7 +54,8 @@ TEST(CampaignPlan, every_kind_is_played_and_only_where_it_can_happen) {
             }
         }
         EXPECT_EQ(played.contains("witness-cut"), witness);
-        EXPECT_EQ(played.size(), fault_kinds().size() - (witness ? 0 : 6));
+        EXPECT_EQ(played.contains("false-confirm"), plan.grants);
+        EXPECT_EQ(played.size(), fault_kinds().size() - (witness ? 0 : 10));
     }
 }
 
