@@ -25,6 +25,8 @@ twinsite_scenarios(arbitrated LABEL scenarios TIMEOUT 7200 SOURCES arbitrated_te
 target_compile_definitions(test_cluster_arbitrated PRIVATE TWINSITE_LAB_FOLDER="${PROJECT_SOURCE_DIR}/lab"
                                                            TWINSITE_BUILD_FOLDER="${PROJECT_BINARY_DIR}")
 target_link_libraries(test_cluster_arbitrated PRIVATE nlohmann_json::nlohmann_json)
+twinsite_scenarios(second_fault LABEL scenarios TIMEOUT 5400 SOURCES second_fault_test.cpp arbitrated_lab.cpp)
+twinsite_scenarios(one_writer LABEL scenarios TIMEOUT 1800 SOURCES one_writer_test.cpp)
 twinsite_scenarios(cold_start LABEL scenarios TIMEOUT 2400 SOURCES cold_start_test.cpp)
 twinsite_scenarios(daemon LABEL scenarios TIMEOUT 2400 SOURCES daemon_test.cpp)
 twinsite_scenarios(deploy LABEL scenarios TIMEOUT 5400 SOURCES deploy_test.cpp empty_lab.cpp)

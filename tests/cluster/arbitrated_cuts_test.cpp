@@ -1,4 +1,5 @@
 // The isolation policy "arbitrated" where wires fail in every way, and something else with them.
+#include "lab/campaign/dice.hpp"
 #include "tests/cluster/arbitrated_lab.hpp"
 
 #include <fmt/format.h>
@@ -18,18 +19,6 @@ const Names on_blue{"blau", "cyan"};
 
 void pass(Story& story, Milliseconds time) {
     story.must(story.stage().hold(time, [] { return std::string(); }), "time passes");
-}
-
-/// A flapping link can make nodes self-fence (decision 0096). If that happens to NODES, the test is
-/// reported as skipped. Lost writes, a guest that runs twice and an incomplete recovery still fail.
-EventResult end_with_known_defect(Story& story, const std::map<std::string, std::string>& before,
-                                  const Names& nodes, const Names& guests) {
-    await_home(story, seconds(300));
-    if (boots(story.stage()) == before) {
-        return story.end();
-    }
-    [] { GTEST_SKIP() << "expected failure: a flapping link made nodes self-fence"; }();
-    return story.end(nodes, guests);
 }
 
 /// TWINSITE_CUT_MINUTES=60 for an hour.
@@ -87,6 +76,21 @@ EventResult flaps(Stage& stage) {
         pass(story, seconds(down));
         story.must(story.lab().join(), "join");
         pass(story, seconds(3));
+    }
+    return story.end();
+}
+
+/// --gtest_random_seed repeats a sequence.
+EventResult random_flaps(Stage& stage) {
+    Story story(stage);
+    const int seed = ::testing::UnitTest::GetInstance()->random_seed();
+    story.tell(fmt::format("seed {}", seed));
+    Dice dice(static_cast<std::uint64_t>(seed));
+    for (int flap = 0; flap < 20; ++flap) {
+        story.must(story.lab().cut(), "cut");
+        pass(story, Milliseconds(500 + dice.below(8500)));
+        story.must(story.lab().join(), "join");
+        pass(story, Milliseconds(500 + dice.below(5500)));
     }
     return story.end();
 }
@@ -183,7 +187,6 @@ EventResult cut_while_a_lun_is_away(Stage& stage) {
 /// Corosync keeps the last vote of a hanging arbiter for as long as memberships change.
 EventResult arbiter_hangs_while_links_flap(Stage& stage) {
     Story story(stage);
-    const auto before = boots(stage);
     story.run("rz2-a", "pkill -STOP -x twinsite-arbite");
     for (int flap = 0; flap < 4; ++flap) {
         story.must(story.lab().cut(), "cut");
@@ -196,7 +199,7 @@ EventResult arbiter_hangs_while_links_flap(Stage& stage) {
             story.lab().on("rz2-a", "twinsite --output json status | jq -en input.arbiter.answers");
         return said ? "" : said.error().message;
     });
-    return end_with_known_defect(story, before, rz2, on_blue);
+    return story.end();
 }
 
 /// The same where no arbiter can follow: the vote has to go at once.
@@ -238,6 +241,7 @@ INSTANTIATE_TEST_SUITE_P(
         Event{"corosync_cut", "only Corosync does not get through between the sites",
               corosync_alone_is_cut},
         Event{"flaps", "the link fails five times, for 1 to 9 s", flaps},
+        Event{"random_flaps", "the link fails twenty times, for random periods", random_flaps},
         Event{"one_way", "one site hears nothing of the other, which still hears it", one_way},
         Event{"stop_fails", "a VM cannot be stopped on a living host", stop_fails},
         Event{"diagonal", "two parts with one host of each site", diagonal},

@@ -55,6 +55,7 @@ EventResult site_failure_under_arbitrated(Stage& stage) {
 
 /// The wait is an event of its own, so that a guest's first boot does not count as a restart.
 void play_when_healthy(const Event& event) {
+    LabSession::choose("grants.json", {"--" + event.id});
     play({event.id + "-start", "the cluster is healthy", [](Stage& stage) {
               Script script(stage);
               await_home(script, seconds(180));
