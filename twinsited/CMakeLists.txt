@@ -3,10 +3,11 @@ pkg_check_modules(microhttpd REQUIRED IMPORTED_TARGET libmicrohttpd)
 pkg_check_modules(libqb REQUIRED IMPORTED_TARGET libqb)
 twinsite_library(
   daemon_service
-  SOURCES event_loop.cpp health.cpp health_watch.cpp kernel_events.cpp mailbox.cpp metrics.cpp
-          metrics_server.cpp options.cpp sensors.cpp smart.cpp watch.cpp watchlist.cpp
-  LINK twinsite_attrd twinsite_config twinsite_daemon twinsite_executor twinsite_hypervisor twinsite_log twinsite_network
-       twinsite_process
+  SOURCES event_loop.cpp health.cpp health_watch.cpp instance_host.cpp instance_survey.cpp instance_watch.cpp instances.cpp
+          kernel_events.cpp mailbox.cpp metrics.cpp metrics_server.cpp options.cpp sensors.cpp smart.cpp watch.cpp
+          watchlist.cpp
+  LINK twinsite_alerts twinsite_attrd twinsite_config twinsite_daemon twinsite_executor twinsite_grant twinsite_guard
+       twinsite_hypervisor twinsite_log twinsite_network twinsite_process twinsite_xml
   PRIVATE PkgConfig::libqb PkgConfig::microhttpd nlohmann_json::nlohmann_json)
 twinsite_program(twinsited OUTPUT twinsited DESTINATION ${CMAKE_INSTALL_SBINDIR} SOURCES main.cpp LINK twinsite_daemon_service)
 

@@ -1,4 +1,5 @@
 // twinsited: the node daemon. Nothing depends on it; with it, all is known sooner and costs less.
+#include "twinsited/instance_watch.hpp"
 #include "twinsited/options.hpp"
 #include "twinsited/sensors.hpp"
 #include "twinsited/watch.hpp"
@@ -76,7 +77,7 @@ public:
         , health_(options.health, clock_)
         , server_(MetricsPage(metrics_, options.health))
         , watch_({loop_, mailbox_, kernel_log_, *executor_, runner_, metrics_, clock_,
-                  [this] { return health_.text(); }}) {}
+                  [this] { return instances_.text() + health_.text(); }}) {}
 
     Status run() {
         TRY(loop_.watch(signals_.get(), [this] { take_signal(); }));
@@ -102,6 +103,7 @@ private:
         watch_.tidy_up();
         health_.turn(kernel_log_.read().machine_checks());
         metrics_.set_health(health_.shown());
+        instances_.turn([this] { return watch_.monitored_guests(); });
         serve_metrics();
         process::tell_systemd("READY=1\nWATCHDOG=1");
         if (process::program_was_replaced()) {
@@ -141,6 +143,7 @@ private:
     process::SystemCommandRunner runner_;
     Metrics metrics_;
     HealthWatch health_;
+    InstanceWatch instances_{*executor_, metrics_, clock_};
     MetricsServer server_;
     Watch watch_;
     Deadline next_second_{TimePoint()};

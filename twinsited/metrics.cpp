@@ -87,6 +87,13 @@ void Metrics::set_health(const Symptoms& shown) {
     health_ = shown;
 }
 
+void Metrics::set_instances(const std::map<std::string, std::size_t>& by_state,
+                            std::uint64_t ended) {
+    const std::scoped_lock lock(mutex_);
+    instances_ = by_state;
+    instances_ended_ = ended;
+}
+
 void Metrics::name_guest(const std::string& uuid, const std::string& resource) {
     const std::scoped_lock lock(mutex_);
     if (const auto known = guests_.find(uuid);
@@ -134,6 +141,14 @@ std::string Metrics::text(TimePoint now) const {
         pauses.add(label("resource", guest.resource),
                    seconds(guest.ended + (now - guest.since.value_or(now))));
     }
+    const Family instances(out, "vm_stray_instances", "gauge",
+                           "Managed VMs that run on this host unexpectedly or without a grant");
+    for (const auto& [state, count] : instances_) {
+        instances.add(label("state", state), count);
+    }
+    Family(out, "vm_instances_ended_total", "counter",
+           "Instances terminated after they lost their grant")
+        .add("", instances_ended_);
     const Family health(out, "host_health", "gauge", "0 green, 1 yellow, 2 red");
     for (const auto& [part, symptom] : health_) {
         health.add(label("part", part), static_cast<int>(symptom.level));

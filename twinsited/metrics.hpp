@@ -24,6 +24,7 @@ public:
     void count_event(const std::string& source);
     void set_watched(std::size_t resources);
     void set_health(const Symptoms& shown);
+    void set_instances(const std::map<std::string, std::size_t>& by_state, std::uint64_t ended);
     /// Only guests that have a name are counted.
     void name_guest(const std::string& uuid, const std::string& resource);
     void note_guest(const std::string& uuid, bool paused, TimePoint at);
@@ -51,6 +52,8 @@ private:
     std::map<std::string, Pauses> guests_; ///< by UUID
     std::size_t watched_ = 0;
     Symptoms health_;
+    std::map<std::string, std::size_t> instances_; ///< by state
+    std::uint64_t instances_ended_ = 0;
 };
 
 /// Steal time and memory pressure, from PROC. What it does not say is left out.

@@ -130,6 +130,17 @@ std::string Watch::status() const {
     return (adapters_.health() + resources).substr(0, longest_message);
 }
 
+MonitoredGuests Watch::monitored_guests() const {
+    MonitoredGuests guests;
+    for (const auto& [resource, entry] : list_.entries()) {
+        if (entry.monitor.guest) {
+            guests[entry.monitor.guest->process] = {resource.substr(0, resource.find(':')),
+                                                    entry.monitor.parameters};
+        }
+    }
+    return guests;
+}
+
 // Events.
 
 void Watch::subscribe(const Message& monitor) {

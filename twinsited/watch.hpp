@@ -3,6 +3,7 @@
 #pragma once
 
 #include "twinsited/event_loop.hpp"
+#include "twinsited/instance_survey.hpp"
 #include "twinsited/kernel_events.hpp"
 #include "twinsited/mailbox.hpp"
 #include "twinsited/metrics.hpp"
@@ -43,6 +44,7 @@ public:
     /// Once a second.
     void tidy_up();
     [[nodiscard]] bool is_busy() const { return list_.is_busy(); }
+    [[nodiscard]] MonitoredGuests monitored_guests() const;
 
 private:
     bool read_messages();

@@ -114,6 +114,21 @@ public:
         return std::exchange(results, {});
     }
 
+    Status alert(const Alert& alert) override {
+        constexpr int timeout_ms = 30'000; // Pacemaker's default
+        TRY(connect());
+        lrmd_key_value_t* variables = nullptr; // exec_alert() frees them
+        for (const auto& [name, value] : alert.environment) {
+            variables = lrmd_key_value_add(variables, name.c_str(), value.c_str());
+        }
+        const int code = link_->cmds->exec_alert(link_.get(), alert.id.c_str(), alert.agent.c_str(),
+                                                 timeout_ms, variables);
+        if (code == -E2BIG) { // the executor's answer when it cannot run the agent
+            return fail(ErrorKind::not_installed, "Pacemaker cannot run " + alert.agent);
+        }
+        return code < 0 ? Status(broken(code)) : Status();
+    }
+
 private:
     /// Not lrmd_dispatch(): it spins for ever on a connection that has ended (2.1.5 to 3.0.1).
     static void dispatch() {

@@ -28,6 +28,13 @@ struct ActionResult {
     std::string reason;
 };
 
+/// One run of an alert agent.
+struct Alert {
+    std::string id;
+    std::string agent; ///< its path
+    std::map<std::string, std::string> environment;
+};
+
 /// It connects when it is asked, and again after Pacemaker has gone. A daemon of Pacemaker's that
 /// is stopped by a signal may hold a call for as long. Errors: unreachable, timeout.
 class Executor {
@@ -46,6 +53,10 @@ public:
     virtual Result<int> begin(const Action& action) = 0;
     /// The actions, whoever's, that have ended since the last time. Waits for none.
     virtual std::vector<ActionResult> take_results() = 0;
+    /// Starts the agent as the user hacluster, and does not wait for it.
+    virtual Status alert(const Alert& /*alert*/) {
+        return fail(ErrorKind::not_installed, "this executor does not run alert agents");
+    }
 };
 
 /// One in a process, on one thread: it turns GLib's default main context.

@@ -73,6 +73,46 @@ TEST_F(NodeDaemon, tells_once_of_a_guest_that_dies_and_of_an_address_that_vanish
     EXPECT_THAT(shown, HasSubstr("notice_seconds_count{agent=\"vm\"} 2"));
 }
 
+TEST_F(NodeDaemon, alerts_for_a_stray_instance_and_a_test_but_not_for_a_planned_stop) {
+    EXPECT_EQ(play(R"sh(
+        exec 3>&1 >&2
+        install -D /programs/alert /usr/libexec/twinsite/alert
+        install /programs/twinsite-libvirt-hook /usr/sbin
+        install -D -t /etc/libvirt/hooks/qemu.d /source/share/libvirt/twinsite
+        kill -HUP $(cat /run/libvirtd.pid)
+        printf '#!/bin/sh\nsed -n "s/^Subject: .*] /$(id -un): /p" >>/tmp/mail\n' | install /dev/stdin /usr/sbin/sendmail
+        install -m 666 /dev/null /tmp/mail
+        fails_with() { ! "${@:2}" >/tmp/said 2>&1 && grep "$1" /tmp/said; }
+        fails_with 'no recipient' twinsite alert test
+        cibadmin --create --scope configuration --xml-text \
+            '<alerts><alert id="t" path="/usr/libexec/twinsite/alert"><recipient id="r" value="root"/></alert></alerts>'
+        twinsite alert test
+
+        start_twinsited
+        describe_guest other; virsh create /etc/twinsite/vm/other.xml
+        guest_primitive a 10s | sed 's|<operations>|<meta_attributes id="m"><nvpair id="h" name="libvirt_hook" value="true"/></meta_attributes>&|' | add_resources
+        watched vm_a
+        crm_resource --resource vm_a --meta --set-parameter target-role --parameter-value Stopped
+        crm_resource --wait
+        fails_with 'managed by Pacemaker' virsh create /etc/twinsite/vm/a.xml
+
+        chmod -x /etc/libvirt/hooks/qemu.d/twinsite
+        virsh create /etc/twinsite/vm/a.xml
+        await 40 'grep expect /tmp/mail'
+        attrd_updater --query --name twinsite-instances | grep '"stray:vm_a"'
+        metric 'vm_stray_instances{state="stray"} 1'
+        virsh destroy a
+        await 20 '! cibadmin --query | grep stray:'
+        guest other
+
+        chmod -x /usr/sbin/sendmail
+        fails_with 'failed to deliver' twinsite alert test
+        cat /tmp/mail >&3)sh"),
+              "hacluster: Test alert from in-root\n"
+              "hacluster: VM a is running on in-root, where Pacemaker does not expect it; see "
+              "twinsite status\n");
+}
+
 TEST_F(NodeDaemon, says_nothing_of_what_is_meant_or_not_pacemakers_business) {
     EXPECT_THAT(play(R"sh(
         start_twinsited
