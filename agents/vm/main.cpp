@@ -3,6 +3,7 @@
 #include "agents/vm/settings.hpp"
 #include "agents/vm/vm_agent.hpp"
 
+#include <twinsite/guard/permit.hpp>
 #include <twinsite/hypervisor/libvirt.hpp>
 
 #include <cstdio>
@@ -59,6 +60,7 @@ ocf::Outcome perform(const ocf::Request& given) {
     if (!settings) {
         return ocf::Outcome::of(settings.error());
     }
+    const auto permit = guard::StartPermit::for_action(request.action, request.resource());
     Assembly assembly(request, std::move(*settings));
     for (const auto& [name, act] : vm::action_table(assembly.agent())) {
         if (name == request.action) {
