@@ -41,8 +41,10 @@ void check_degraded(const ResourceState& resource, const FailedAction& report,
                             fmt::format("on {}: {}", report.node, reason), ""});
         return;
     }
-    findings.push_back({"resource-degraded", Severity::warning, resource.id,
-                        fmt::format("degraded on {}: {}", report.node, reason),
+    const bool locks_out = reason.starts_with("grant service: ") ||
+                           reason.find("twinsite grant recover") != std::string::npos;
+    findings.push_back({"resource-degraded", locks_out ? Severity::error : Severity::warning,
+                        resource.id, fmt::format("degraded on {}: {}", report.node, reason),
                         fmt::format("See the system log on {}.", report.node)});
 }
 

@@ -119,6 +119,8 @@ TEST_F(Assess, a_degraded_vm_is_judged_by_its_reason) {
     expect_outage("vm-io-blocked vm_rot", "unreachable");
     degrade("vm_rot", "rz1-a", "paused by an administrator");
     expect("ok: vm-paused vm_rot");
+    degrade("vm_rot", "rz1-a", "no grant; run \"twinsite grant recover\"");
+    expect("error: resource-degraded vm_rot");
     degrade("vm_rot", "rz1-a", "no libvirtd");
     expect("warning: resource-degraded vm_rot", "no libvirtd");
     EXPECT_EQ(list_vms(topology, map_sites(topology, snapshot.state), {}, {})[0].state,
