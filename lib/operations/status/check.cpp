@@ -1,5 +1,6 @@
 #include <twinsite/config/topology_file.hpp>
 #include <twinsite/operations/domains.hpp>
+#include <twinsite/operations/input_checks.hpp>
 #include <twinsite/operations/inspection.hpp>
 #include <twinsite/operations/json.hpp>
 #include <twinsite/operations/local_checks.hpp>
@@ -112,9 +113,12 @@ Result<CheckReport> check_topology(Environment& env, const CheckRequest& request
                        not_compared(env, topology, request)};
     Findings& findings = report.findings;
     add_findings(findings, site::check_lun_subnets(topology));
+    add_findings(findings, check_pdu_models(topology));
+    add_findings(findings, check_secret_contents(topology));
     add_findings(findings, check_domain_files(env, topology, request, report.not_compared));
     add_findings(findings, check_corosync_here(topology, env.node, env.root));
     add_findings(findings, check_fencing_secrets_here(topology, env.node));
+    add_findings(findings, check_lvm_here(env, topology));
     if (request.live) {
         auto status = TRY(read_status(env, topology, true));
         add_new_findings(findings, std::move(status.findings));

@@ -1,6 +1,7 @@
 #include <twinsite/base/deadline.hpp>
 #include <twinsite/base/file.hpp>
 #include <twinsite/base/text.hpp>
+#include <twinsite/deploy/lvm_filter.hpp>
 #include <twinsite/deploy/new_host.hpp>
 #include <twinsite/deploy/node_files.hpp>
 #include <twinsite/mirror/drbd.hpp>
@@ -251,6 +252,16 @@ std::vector<site::Finding> check_mirrors_here(Environment& env, const site::Topo
     }
     findings.insert(findings.end(), more.begin(), more.end());
     return findings;
+}
+
+std::vector<site::Finding> check_lvm_here(Environment& env, const site::Topology& topology) {
+    if (topology.node(env.node) == nullptr || deploy::is_undeployed(env.root)) {
+        return {};
+    }
+    const auto settings = env.commands.run_ok({deploy::lvm_settings_command(), {}, {}},
+                                              env.deadline(std::chrono::seconds(20)));
+    return settings ? deploy::check_lvm_filter(topology, env.node, *settings)
+                    : std::vector<site::Finding>();
 }
 
 } // namespace twinsite::operations

@@ -1,5 +1,6 @@
 #include "lib/site/check/assessment_parts.hpp"
 
+#include <twinsite/site/backup_schedule.hpp>
 #include <twinsite/site/check.hpp>
 #include <twinsite/site/ids.hpp>
 
@@ -110,6 +111,29 @@ void drop_superseded(const SiteMap& map, const std::vector<Finding>& outages,
     });
 }
 
+/// Also sets `backed_up` in MAP's entries.
+std::vector<Finding> check_backup_ages(const Topology& topology, const Xml& cib, SiteMap& map) {
+    std::vector<Finding> findings;
+    const auto backups = last_backups(cib);
+    for (VmEntry& vm : map.vms) {
+        const auto found = backups.find(vm.vm->name);
+        const std::int64_t last = found == backups.end() ? 0 : found->second;
+        const bool scheduled = is_scheduled(topology, *vm.vm);
+        if (scheduled || last > 0) {
+            vm.backed_up = last;
+        }
+        if (scheduled && map.now - last > backup_age_limit(topology)) {
+            findings.push_back({"vm-backup-overdue", Severity::warning, vm_id(vm.vm->name),
+                                last == 0
+                                    ? fmt::format("{} has no backup yet", vm.vm->name)
+                                    : fmt::format("the last good backup of {} is {} hours old",
+                                                  vm.vm->name, (map.now - last) / 3600),
+                                std::string(finding_kind("vm-backup-overdue")->remedy)});
+        }
+    }
+    return findings;
+}
+
 } // namespace
 
 ClusterAssessment assess(const Topology& topology, const ClusterSnapshot& snapshot) {
@@ -135,6 +159,7 @@ ClusterAssessment assess(const Topology& topology, const ClusterSnapshot& snapsh
     append(std::move(outages));
     append(check_infrastructure(state, map));
     append(check_resources(topology, state, map));
+    append(check_backup_ages(topology, snapshot.cib, map));
     sort_findings(findings);
     return {std::move(map), std::move(findings)};
 }

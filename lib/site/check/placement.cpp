@@ -1,3 +1,5 @@
+#include "lib/site/check/grants.hpp"
+#include "lib/site/check/values.hpp"
 #include "lib/site/model/fence_devices.hpp"
 
 #include <twinsite/base/text.hpp>
@@ -352,7 +354,8 @@ std::vector<Finding> check_placement(const Topology& topology) {
 
 std::vector<Finding> check(const Topology& topology) {
     std::vector<Finding> findings = check_identities(topology);
-    for (auto part : {check_placement(topology), check_votes(topology), check_capacity(topology)}) {
+    for (auto part : {check_values(topology), check_placement(topology), check_votes(topology),
+                      check_capacity(topology), check_grants(topology)}) {
         findings.insert(findings.end(), part.begin(), part.end());
     }
     sort_findings(findings);
