@@ -63,6 +63,14 @@ TEST_F(Lio, starts_serves_and_stops) {
                           "stop=0\nstop=0\nmonitor=7\nno login\nleft:\nend\n"));
 }
 
+TEST_F(Lio, admits_only_the_holder_of_a_grant) {
+    EXPECT_THAT(in_node("python3 -B /lab/share/grants.py target"), HasSubstr("all checks passed"));
+}
+
+TEST_F(Lio, grants_follow_a_vm_through_a_restore_and_a_disk_move) {
+    EXPECT_THAT(in_node("python3 -B /lab/share/grants.py vm"), HasSubstr("all checks passed"));
+}
+
 TEST_F(Lio, passes_ocf_tester) {
     EXPECT_THAT(in_node("env -u OCF_RESOURCE_INSTANCE ocf-tester -n t -o iqn=$OCF_RESKEY_iqn -o "
                         "luns=$OCF_RESKEY_luns -o portals=$OCF_RESKEY_portals $agent"),
