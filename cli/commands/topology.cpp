@@ -94,6 +94,7 @@ void add_topology_commands(Command& root) {
         {"--for", &what.pacemaker,
          "Use the syntax of this Pacemaker version, such as 3.0.2 (default: syntax that all "
          "versions accept)"}};
+    render.writes_data = [] { return true; };
     render.action = [&what](Context& context) { return print_rendered(context, what); };
 
     Command& importer = root.command("import", "Generate a topology from an existing cluster");

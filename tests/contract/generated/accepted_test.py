@@ -17,6 +17,7 @@ from generator import Generator, Object
 
 SKIPPED = 77
 TWINSITE = ("/programs/twinsite", "--topology", "topology.json")
+DRBD_GLOBAL = "global { usage-count no; disable-ip-verification; }\n"  # this host has none of the addresses
 calls: collections.Counter[str] = collections.Counter()
 
 
@@ -47,7 +48,7 @@ def passes_check(topology: Object) -> bool:
 
 def verify_drbd(topology: Object) -> None:
     run(*TWINSITE, "render", "--format", "drbd", "--output-dir", ".")
-    write("drbd.conf", "".join(Path(f"{lun}.res").read_text() for lun in topology["luns"]))
+    write("drbd.conf", DRBD_GLOBAL + "".join(Path(f"{lun}.res").read_text() for lun in topology["luns"]))
     drbdadm = "drbdadm" if topology["drbd"] == 9 else "/lib/drbd/drbdadm-84"
     # The fence handler reads the dump. Unlike "dump", "sh-dev" fails if the configuration is inconsistent.
     write("dump.conf", run(drbdadm, "-c", "drbd.conf", "dump", "all"))
@@ -73,10 +74,15 @@ def validate(agent: str, parameters: tuple[tuple[str, str], ...]) -> None:
 
 
 def verify_pacemaker() -> None:
-    cib = run(*TWINSITE, "render", "--format", "cib")
-    write("cib.xml", cib)
-    run("crm_verify", "--verbose", "--xml-file", "cib.xml")
-    for resource in ElementTree.fromstring(cib).iter("primitive"):
+    cib = ElementTree.fromstring(run(*TWINSITE, "render", "--format", "cib"))
+    # crm_verify also warns about missing nodes, so all members are online.
+    cib.set("have-quorum", "1")
+    for node in cib.findall("configuration/nodes/node"):
+        state = {"remote_node": "true"} if node.get("type") else {"in_ccm": "true", "crmd": "online", "join": "member"}
+        ElementTree.SubElement(cib[-1], "node_state", state, id=node.attrib["id"], uname=node.attrib["uname"], expected="member")
+    write("cib.xml", ElementTree.tostring(cib, "unicode"))
+    run("crm_verify", "-VV", "--xml-file", "cib.xml")
+    for resource in cib.iter("primitive"):
         if resource.get("provider") == "twinsite" or resource.get("type") == "fence_netpdu":
             pairs = [(pair.attrib["name"], pair.attrib["value"]) for pair in resource.findall("instance_attributes/nvpair")]
             validate(resource.attrib["type"], tuple(pair for pair in pairs if not pair[0].startswith("pcmk_")))
