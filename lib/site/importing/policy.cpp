@@ -110,7 +110,12 @@ private:
                                          [](const Node& node) { return !node.watchdog.empty(); });
         const bool stop = quorum.empty() || quorum == "stop";
         const bool majority = same_word("no-quorum-policy", quorum, "suicide") || (stop && watched);
-        if (policy_.isolation != Isolation::arbitrated || !majority) { // corosync.conf said so
+        const bool arbiters =
+            policy_.isolation == Isolation::arbitrated || // from corosync.conf
+            std::ranges::count(work_.inventory.items(), "stonith:fence_arbiter", &Item::kind) > 0;
+        if (arbiters && (majority || quorum == "freeze")) {
+            policy_.isolation = Isolation::arbitrated;
+        } else {
             policy_.isolation = majority ? Isolation::majority : Isolation::keep_home;
         }
         if (stop && watched) {

@@ -223,5 +223,15 @@ TEST(ImportedPower, minds_no_preference_for_a_node_that_switches) {
     EXPECT_THAT(findings_about(imported, "2"), IsEmpty());
 }
 
+TEST(ImportedPolicy, is_arbitrated_with_fence_arbiter_under_either_quorum_policy) {
+    for (const char* policy : {"freeze", "suicide"}) {
+        Cluster cluster;
+        cluster.properties = {{"no-quorum-policy", policy}};
+        cluster.resources = {
+            primitive("arbiter-dead", "stonith:fence_arbiter", {{"step", "dead"}})};
+        EXPECT_EQ(cluster.import().topology.policy.isolation, Isolation::arbitrated) << policy;
+    }
+}
+
 } // namespace
 } // namespace twinsite::site
