@@ -5,6 +5,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <map>
 #include <unordered_map>
 
@@ -43,6 +44,9 @@ void flatten(const Xml& element, const std::string& prefix,
             if (child.has("role")) {
                 inner += fmt::format("{} ", child.get("role"));
             }
+            if (values.contains(inner + "interval")) { // a second operation of that name
+                inner += fmt::format("every {} ", child.get("interval"));
+            }
         } else if (child.name == "primitive") {
             inner = fmt::format("{}{} ", prefix, child.get("id"));
         } else if (child.name == "obj_ref") {
@@ -51,6 +55,21 @@ void flatten(const Xml& element, const std::string& prefix,
         }
         flatten(child, inner, values);
     }
+}
+
+/// Without what pcs and crm_resource leave behind and Pacemaker ignores: empty attribute sets, and
+/// the position of a set among the members of a group.
+Xml significant_part(Xml element) {
+    std::erase_if(element.children, [](const Xml& child) {
+        return (child.name.ends_with("_attributes") || child.name == "utilization") &&
+               child.children.empty() && !child.has("id-ref");
+    });
+    std::ranges::stable_sort(element.children, {}, &Xml::name);
+    std::ranges::sort(element.attributes);
+    for (Xml& child : element.children) {
+        child = significant_part(std::move(child));
+    }
+    return element;
 }
 
 std::string describe(const Xml& before, const Xml& after) {
@@ -72,7 +91,7 @@ std::string describe(const Xml& before, const Xml& after) {
             parts.push_back(fmt::format("{}: {} -> nothing", key, value));
         }
     }
-    return join(parts, ", ");
+    return parts.empty() ? "the order or the IDs of its elements" : join(parts, ", ");
 }
 
 void compare_section(const Xml& before, const Xml& after, std::vector<ConfigChange>& changes) {
@@ -95,7 +114,8 @@ void compare_section(const Xml& before, const Xml& after, std::vector<ConfigChan
         if (old == old_by_id.end()) {
             changes.push_back({ChangeKind::add, after.name, std::string(element.get("id")), {}});
         } else if (*old->second != element &&
-                   without_written_marks(*old->second) != without_written_marks(element)) {
+                   significant_part(without_written_marks(*old->second)) !=
+                       significant_part(without_written_marks(element))) {
             changes.push_back({ChangeKind::change, after.name, std::string(element.get("id")),
                                describe(*old->second, element)});
         }

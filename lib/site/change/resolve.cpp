@@ -1,4 +1,5 @@
 #include <twinsite/base/text.hpp>
+#include <twinsite/base/tool_commands.hpp>
 #include <twinsite/site/ids.hpp>
 #include <twinsite/site/marks.hpp>
 #include <twinsite/site/resolve.hpp>
@@ -199,7 +200,7 @@ void keep_this(const Case& it, Resolution& out) {
                      : "an operator chose it";
     out.losses = {loss(it, it.there)};
     if (it.facts.refuses_peer) {
-        out.commands = {{"drbdadm", "connect", connection(it)}};
+        out.commands = {drbdadm::command({"connect", connection(it)})};
     } else {
         out.reason += "; it is already waiting for its peer";
     }
@@ -226,8 +227,7 @@ void take_down_first(const Case& it, Resolution& out) {
         {fmt::format("crm_resource --ban --resource {0} --node {1} --promoted   (or: pcs resource "
                      "ban {0} {1} --promoted)",
                      clone, node),
-         fmt::format("twinsite resolve {} --keep {} --yes   (here, then on {})", it.lun.name,
-                     it.keep, it.there.node),
+         fmt::format("twinsite resolve {} --keep {} --yes", it.lun.name, it.keep),
          fmt::format("when both copies are up to date: crm_resource --clear --resource {0} --node "
                      "{1} --promoted   (or: pcs resource clear {0} {1} --promoted)",
                      clone, node)});
@@ -245,9 +245,9 @@ void discard_this(const Case& it, Resolution& out) {
     out.losses = {loss(it, it.here)};
     // What stands alone has no connection that could be ended: DRBD 8.4 calls that an error.
     if (!it.facts.refuses_peer) {
-        out.commands.push_back({"drbdadm", "disconnect", connection(it)});
+        out.commands.push_back(drbdadm::command({"disconnect", connection(it)}));
     }
-    out.commands.push_back({"drbdadm", "connect", "--discard-my-data", connection(it)});
+    out.commands.push_back(drbdadm::command({"connect", "--discard-my-data", connection(it)}));
     out.elsewhere = {command_elsewhere(it, "afterwards")};
 }
 
