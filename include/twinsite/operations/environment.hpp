@@ -125,7 +125,8 @@ Result<T> or_bad_request(Result<T> result) {
 /// Reports the findings of an invalid file. An unreadable one is a bad request.
 Result<site::Topology> load_topology(Environment& env);
 Result<std::string> read_topology_text(const Environment& env);
-/// Replaces the topology file, and records that in the checkpoint.
+Status write_topology(const Environment& env, const std::string& text);
+/// The same for an edit that cannot be repeated: see topology_committed().
 Status commit_topology(Environment& env, const std::string& text);
 /// Whether this request has committed the file's current content, in this run or an unfinished one.
 bool topology_committed(const Environment& env);
