@@ -1,0 +1,247 @@
+// Changing the CIB: the steps that apply, drain, move and all topology edits share.
+#include <twinsite/arbiter/client.hpp>
+#include <twinsite/base/text.hpp>
+#include <twinsite/operations/cluster_requests.hpp>
+#include <twinsite/operations/grants.hpp>
+#include <twinsite/operations/live.hpp>
+#include <twinsite/operations/prediction.hpp>
+#include <twinsite/operations/provision.hpp>
+#include <twinsite/site/check.hpp>
+#include <twinsite/site/preserved.hpp>
+#include <twinsite/site/site_map.hpp>
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+namespace twinsite::operations {
+
+namespace {
+
+Error would_interrupt(std::size_t count) {
+    return {ErrorKind::conflict,
+            fmt::format(
+                "{} running resource(s) would be stopped or restarted, or nodes fenced "
+                "(INTERRUPTED in the plan); nothing was changed. Add --allow-restarts to proceed.",
+                count)};
+}
+
+/// VMs have migrated since PREDICTION was made, so the change may interrupt others now.
+Status check_still_harmless(Environment& env, const Prediction& prediction, site::Xml now) {
+    site::Xml after = now;
+    if (const site::Xml* wanted = prediction.after.child("configuration")) {
+        after.ensure("configuration") = *wanted;
+    }
+    const auto again = TRY(predict_change(env, std::move(now), std::move(after)));
+    return again.interruptions.empty() ? Status{}
+                                       : fail(would_interrupt(again.interruptions.size()));
+}
+
+/// Under "arbitrated", both sides of a network partition have quorum and their own CIB.
+Status check_not_partitioned(Environment& env, const site::Xml& cib) {
+    if (!env.cluster.acts() || !arbiter::is_in_charge()) {
+        return {};
+    }
+    const site::Arbiter arbiter = env.cluster.arbiter();
+    const auto why = site::change_may_be_lost(
+        arbiter, arbiter.answers ? site::ClusterState{} : TRY(env.cluster.state_in(cib)));
+    return why ? Status(fail(ErrorKind::conflict, *why)) : Status{};
+}
+
+Status replace_configuration(Environment& env, const site::Xml& before, const site::Xml& after) {
+    Status done = env.cluster.change(before, after);
+    if (done || done.error().kind == ErrorKind::timeout) {
+        env.step_had_no_effect = false;
+    }
+    return done;
+}
+
+std::string removed_resources(const site::Removal& removal) {
+    constexpr std::size_t most = 5;
+    const auto count = removal.primitives.size();
+    const std::vector<std::string> first(removal.primitives.begin(),
+                                         removal.primitives.begin() +
+                                             static_cast<std::ptrdiff_t>(std::min(count, most)));
+    return join(first, ", ") + (count > most ? fmt::format(" and {} more", count - most) : "");
+}
+
+Result<site::Xml> wait_until_stopped(Environment& env, const site::Removal& removal,
+                                     Milliseconds timeout) {
+    const auto deadline = env.deadline(timeout);
+    for (std::string reported;; env.clock.pause(std::chrono::seconds(1))) {
+        auto live = TRY(read_cluster(env));
+        const std::string running = site::still_running(removal, live.state);
+        if (running.empty()) {
+            return std::move(live.cib);
+        }
+        if (deadline.passed(env.clock)) {
+            return fail({.kind = ErrorKind::timeout,
+                         .message = fmt::format(
+                             "{} has not stopped within {} s; it has target-role=Stopped and is "
+                             "still configured. Run \"crm_mon -1\" to find the cause, then run the "
+                             "same command again.",
+                             running, timeout.count() / 1000),
+                         .source = ErrorSource::cluster});
+        }
+        if (std::exchange(reported, running) != running) {
+            env.reporter.note(fmt::format("waiting: {} stops", running));
+        }
+    }
+}
+
+/// Stops the running resources that the change removes. Returns the CIB to change afterwards.
+Result<site::Xml> stop_removed_resources(Environment& env, const Prediction& prediction,
+                                         const ChangeOptions& options) {
+    const site::Xml& before = prediction.before;
+    if (!env.cluster.acts()) {
+        return before;
+    }
+    const auto removal =
+        site::removed_while_running(before, prediction.after, TRY(env.cluster.state_in(before)));
+    if (removal.empty() || (site::after_maintenance(before) && options.allow_restarts)) {
+        return before;
+    }
+    if (site::after_maintenance(before)) {
+        return fail(
+            ErrorKind::conflict,
+            removed_resources(removal) +
+                " would be removed while running, because nothing is stopped in maintenance mode; "
+                "nothing was changed. Add --allow-restarts to leave it running unmanaged, and run "
+                "\"crm_resource --refresh\" before maintenance mode ends.");
+    }
+    site::Xml stopped = site::stopped_first(before, removal);
+    TRY(replace_configuration(env, before, stopped));
+    auto now =
+        TRY(wait_until_stopped(env, removal, options.wait.value_or(std::chrono::minutes(10))));
+    if (stopped.ensure("configuration") != now.ensure("configuration")) {
+        return fail(ErrorKind::conflict,
+                    fmt::format("another client changed the configuration while {} was stopping; "
+                                "nothing else was changed. Run the same command again.",
+                                removed_resources(removal)));
+    }
+    return now;
+}
+
+Status make_cib_change(Environment& env, const Prediction& prediction,
+                       const ChangeOptions& options) {
+    env.step_had_no_effect = true;
+    auto waited = TRY(wait_for_migrations(env));
+    TRY(check_not_partitioned(env, prediction.before));
+    if (waited && !options.allow_restarts) {
+        TRY(check_still_harmless(env, prediction, *std::move(waited)));
+    }
+    const site::Xml before = TRY(stop_removed_resources(env, prediction, options));
+    TRY(replace_configuration(env, before, prediction.after));
+    if (!prediction.changes.empty()) {
+        env.reporter.note("applied");
+    }
+    return {};
+}
+
+/// A cluster also settles when it has given up on a VM.
+Status check_vms_started(const Prediction& prediction, const site::ClusterState& state) {
+    for (const site::Movement& movement : prediction.movements) {
+        const auto found = state.resources.find(movement.resource);
+        if (movement.kind != site::MovementKind::start || !movement.resource.starts_with("vm_") ||
+            (found != state.resources.end() && !found->second.running.empty() &&
+             !found->second.failed)) {
+            continue;
+        }
+        for (const site::NodeState& node : state.nodes) {
+            if (node.attributes.contains(fmt::format("fail-count-{}#start_0", movement.resource))) {
+                return fail(ErrorKind::conflict,
+                            fmt::format("the configuration was changed, but {} failed to start on "
+                                        "{}. Run \"crm_mon -1\" to find the cause.",
+                                        movement.resource, node.name));
+            }
+        }
+    }
+    return {};
+}
+
+Status wait_for_cib_change(Environment& env, const Prediction& prediction, Milliseconds timeout) {
+    if (!env.cluster.acts() || std::ranges::count(prediction.movements, site::MovementKind::start,
+                                                  &site::Movement::kind) == 0) {
+        return wait_until_settled(env, timeout);
+    }
+    const auto before = TRY(env.cluster.state_in(prediction.before));
+    TRY(wait_until_settled(env, timeout, before));
+    return check_vms_started(prediction, TRY(read_cluster(env)).state);
+}
+
+} // namespace
+
+ChangeOptions change_options(const Environment& env) {
+    return {env.options.allow_restarts, env.options.wait};
+}
+
+Plan plan_change(Environment& env, Prediction prediction, const ChangeOptions& options) {
+    report_prediction(env, prediction);
+    const auto shared = std::make_shared<const Prediction>(std::move(prediction));
+    const auto change = [&env, shared, options] { return make_cib_change(env, *shared, options); };
+    const auto interrupted = shared->interruptions.size() + shared->starved.size();
+    Plan result;
+    if (!shared->changes.empty()) {
+        result.add({.name = "change the cluster configuration",
+                    .effect = interrupted > 0 ? Effect::destructive : Effect::change,
+                    .run = change,
+                    .quiet = true});
+        if (interrupted > 0 && !options.allow_restarts) {
+            result.refusal = would_interrupt(interrupted);
+        }
+    } else if (site::records_more_pairs(shared->before, shared->after)) {
+        // No setting changes, but a later apply needs to know which of them are the topology's.
+        result.add({.name = "record which settings twinsite manages",
+                    .effect = Effect::none,
+                    .run = [&env, change] { return env.options.yes ? change() : Status(); },
+                    .quiet = true});
+    }
+    if (options.wait) { // even without a change: an interrupted run may have made it
+        result.add({.name = "wait for Pacemaker",
+                    .effect = Effect::none,
+                    .run =
+                        [&env, shared, timeout = *options.wait] {
+                            return wait_for_cib_change(env, *shared, timeout);
+                        },
+                    .quiet = true});
+    }
+    return result;
+}
+
+Result<Plan> plan_apply(Environment& env, const site::Topology& topology,
+                        const ChangeOptions& options) {
+    const auto findings = site::check(topology);
+    if (std::ranges::count(findings, site::Severity::error, &site::Finding::severity) > 0) {
+        env.reporter.findings(findings);
+        return fail(ErrorKind::invalid_config, "the topology has errors; nothing was applied");
+    }
+    Prediction prediction = TRY(predict(env, topology));
+    Status ready;
+    if (!prediction.changes.empty() && std::ranges::any_of(topology.luns, &site::Lun::has_grants)) {
+        auto state = TRY(env.cluster.state_in(prediction.before));
+        ready = check_ready_for_grants(env, topology, {prediction.before, std::move(state)});
+    }
+    Plan result = plan_change(env, std::move(prediction), options);
+    if (!ready) {
+        result.refusal = ready.error();
+    }
+    return result;
+}
+
+Status apply_topology(Environment& env, const site::Topology& topology,
+                      const ChangeOptions& options) {
+    return run_steps(env, TRY(plan_apply(env, topology, options)));
+}
+
+Result<Plan> plan(Environment& env, const ApplyRequest& /*request*/) {
+    const auto topology = TRY(load_topology(env));
+    TRY(env.cluster.acts() ? check_configuration_current(env, topology) : Status());
+    return plan_apply(env, topology, change_options(env));
+}
+
+/// The CIB's epoch detects concurrent changes to it.
+Result<Locks> locks(Environment& /*env*/, const ApplyRequest& /*request*/) {
+    return Locks{Locks::Mode::shared};
+}
+
+} // namespace twinsite::operations

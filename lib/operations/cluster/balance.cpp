@@ -1,0 +1,195 @@
+#include <twinsite/base/table.hpp>
+#include <twinsite/base/text.hpp>
+#include <twinsite/config/topology_file.hpp>
+#include <twinsite/operations/cluster_requests.hpp>
+#include <twinsite/operations/edited_topology.hpp>
+#include <twinsite/operations/live.hpp>
+#include <twinsite/operations/load_history.hpp>
+#include <twinsite/operations/prediction.hpp>
+#include <twinsite/operations/provision.hpp>
+#include <twinsite/site/check.hpp>
+#include <twinsite/site/move.hpp>
+#include <twinsite/site/site_map.hpp>
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <nlohmann/json.hpp>
+
+namespace twinsite::operations {
+
+namespace {
+
+struct BalanceAdvice {
+    site::Load load;
+    double hours = 0; ///< of history
+    site::Balance plan{};
+    std::vector<std::string> hints{};
+};
+
+Result<BalanceAdvice> balance_advice(Environment& env, const site::Topology& topology,
+                                     const BalanceRequest& how) {
+    if (std::ranges::count(site::check(topology), site::Severity::error, &site::Finding::severity) >
+        0) {
+        return fail(ErrorKind::conflict, "the topology has errors: see \"twinsite check\"");
+    }
+    BalanceAdvice advice;
+    advice.load = TRY(collect_load(env, topology));
+    for (const auto& [vm, load] : advice.load.vms) {
+        advice.hours = std::max(advice.hours, load.cpus.seconds / 3600);
+    }
+    if (advice.hours < how.min_hours) {
+        return fail(
+            ErrorKind::conflict,
+            fmt::format("only {:.1f} hours of load are recorded: wait for {}, or lower --min-hours",
+                        advice.hours, how.min_hours));
+    }
+    advice.hints = site::sizing_hints(topology, advice.load, how.min_hours * 3600.0);
+    if (const auto unseen = site::estimate_unseen(topology, advice.load); !unseen.empty()) {
+        advice.hints.push_back(
+            fmt::format("No load is recorded for these VMs, so the average is assumed: {}.",
+                        join(unseen, ", ")));
+    }
+    advice.plan = site::balance(topology, advice.load);
+    return advice;
+}
+
+Json advice_to_json(const site::Topology& topology, const BalanceAdvice& advice) {
+    Json json{{"hours", advice.hours},
+              {"imbalance", site::imbalance(topology, advice.load)},
+              {"written_mib_s", advice.load.written},
+              {"hosts", Json::array()},
+              {"traffic", Json::array()},
+              {"moves", Json::array()},
+              {"hints", advice.hints}};
+    for (const site::HostLoad& host : site::host_loads(topology, advice.load)) {
+        json["hosts"].push_back({{"node", host.node},
+                                 {"cpu", host.cpu ? Json(*host.cpu) : Json()},
+                                 {"memory", host.memory ? Json(*host.memory) : Json()}});
+    }
+    for (const auto& [pair, rate] : advice.load.traffic) {
+        json["traffic"].push_back(
+            {{"vms", Json::array({pair.first, pair.second})}, {"mib_s", rate}});
+    }
+    for (const site::Balance::Move& move : advice.plan.moves) {
+        json["moves"].push_back({{"luns", move.luns},
+                                 {"vms", move.vms},
+                                 {"to", move.to},
+                                 {"imbalance", move.imbalance}});
+    }
+    return json;
+}
+
+Cell load_cell(std::optional<double> now, std::optional<double> then) {
+    const auto text = [](auto load) {
+        return load ? fmt::format("{:.0f}%", *load * 100) : "not stated";
+    };
+    return {text(now) == text(then) ? text(now) : text(now) + " -> " + text(then)};
+}
+
+void report_advice(Reporter& reporter, const site::Topology& topology,
+                   const BalanceAdvice& advice) {
+    const auto now = site::host_loads(topology, advice.load);
+    const auto then = site::host_loads(advice.plan.after, advice.load);
+    std::vector<Row> rows{{{"host"}, {"CPU"}, {"memory"}}};
+    for (std::size_t i = 0; i < now.size(); ++i) {
+        rows.push_back({{now[i].node},
+                        load_cell(now[i].cpu, then[i].cpu),
+                        load_cell(now[i].memory, then[i].memory)});
+    }
+    reporter.note(fmt::format(
+        "Averages over the last {:.0f} hours, with all resources in their home sites:\n{}",
+        advice.hours, join(table_lines(rows, false), "\n")));
+    for (const auto& [lun, rate] : advice.load.written) {
+        reporter.note(fmt::format("LUN {} is written at {:.1f} MiB/s.", lun, rate));
+    }
+    for (const auto& [pair, rate] : advice.load.traffic) {
+        reporter.note(
+            fmt::format("{} and {} exchange {:.1f} MiB/s.", pair.first, pair.second, rate));
+    }
+    for (const std::string& hint : advice.hints) {
+        reporter.note(hint);
+    }
+    double imbalance = site::imbalance(topology, advice.load);
+    const auto shown =
+        std::span(advice.plan.moves).first(std::min<std::size_t>(20, advice.plan.moves.size()));
+    for (const site::Balance::Move& move : shown) {
+        reporter.note(
+            fmt::format("Move {}{} to {}: imbalance {:.2f} -> {:.2f}",
+                        move.luns.empty() ? "" : fmt::format("LUN {} with ", join(move.luns, ", ")),
+                        join(move.vms, ", "), move.to, std::exchange(imbalance, move.imbalance),
+                        move.imbalance));
+    }
+    if (const auto more = advice.plan.moves.size() - shown.size(); more > 0) {
+        reporter.note(fmt::format("{} more moves follow; --output json lists all.", more));
+    }
+    const Json json = advice_to_json(topology, advice);
+    for (const auto& member : json.items()) {
+        reporter.result(member.key(), member.value());
+    }
+}
+
+Edit placement_edit(const site::Topology& before, const site::Topology& after) {
+    std::vector<config::MemberEdit> edits;
+    const auto change = [&](std::vector<std::string> path, const std::string& from,
+                            const std::string& to) {
+        if (from != to) {
+            edits.push_back({std::move(path), to.empty() ? "" : Json(to).dump()});
+        }
+    };
+    for (std::size_t i = 0; i < before.luns.size(); ++i) {
+        change({"luns", before.luns[i].name, "home"}, before.luns[i].home, after.luns[i].home);
+    }
+    for (std::size_t i = 0; i < before.vms.size(); ++i) {
+        change({"vms", before.vms[i].name, "home"}, before.vms[i].home, after.vms[i].home);
+        change({"vms", before.vms[i].name, "host"}, before.vms[i].host, after.vms[i].host);
+    }
+    return [edits](const std::string& text) { return config::edit_members(text, edits); };
+}
+
+/// The moves are safe only in a healthy cluster that matches its file. Also, a timer that runs this
+/// must not apply an edit that is still in progress.
+Status check_ready_to_balance(Environment& env, const site::Topology& topology) {
+    const auto live = TRY(read_cluster(env));
+    if (const auto missing = site::missing_in(site::map_sites(topology, live.state));
+        !missing.empty()) {
+        return fail(ErrorKind::conflict, "cannot balance while " + missing);
+    }
+    const Plan sync = TRY(plan(env, SyncRequest{}));
+    if (sync.changes_anything() || sync.refusal || env.findings_remain ||
+        !TRY(changes_by(env, topology)).empty()) {
+        return fail(ErrorKind::conflict, "cannot balance until the topology is synced and applied");
+    }
+    return {};
+}
+
+} // namespace
+
+Result<Plan> plan(Environment& env, const BalanceRequest& request) {
+    Plan result;
+    if (!topology_committed(env)) {
+        const auto topology = TRY(load_topology(env));
+        const BalanceAdvice advice = TRY(balance_advice(env, topology, request));
+        report_advice(env.reporter, topology, advice);
+        if (advice.plan.moves.empty()) {
+            env.reporter.note("No move is both safe and worthwhile.");
+            return result;
+        }
+        if (!env.options.yes) {
+            env.reporter.note("Add --yes to perform these moves.");
+        }
+        result.add({.name = "verify that the cluster is healthy and matches the topology",
+                    .effect = Effect::none,
+                    .run = [&env, topology] { return check_ready_to_balance(env, topology); }});
+        result.add(commit_step(env, "write the new placement to the topology",
+                               placement_edit(topology, advice.plan.after)));
+    }
+    result.add({.name = "copy the topology to the other nodes",
+                .run = [&env] { return distribute_topology(env); }});
+    result.add({.name = "migrate the VMs", .run = [&env]() -> Status {
+                    return apply_topology(env, TRY(load_topology(env)), {.wait = env.options.wait});
+                }});
+    return result;
+}
+
+} // namespace twinsite::operations

@@ -1,0 +1,145 @@
+#include <twinsite/operations/cluster_requests.hpp>
+#include <twinsite/operations/live.hpp>
+#include <twinsite/operations/rolling.hpp>
+#include <twinsite/site/drain.hpp>
+#include <twinsite/site/site_map.hpp>
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <nlohmann/json.hpp>
+
+namespace twinsite::operations {
+
+namespace {
+
+/// A remote node that shuts down while it is connected is fenced.
+Status disconnect_remote_nodes(Environment& env, const site::Topology& topology,
+                               const std::vector<std::string>& nodes, Milliseconds timeout) {
+    TRY(wait_until_settled(env, timeout));
+    const auto live = TRY(read_cluster(env));
+    const site::Xml after = site::with_disconnected(live.cib, live.state, nodes);
+    if (after != live.cib) {
+        TRY(env.cluster.change(live.cib, after));
+        TRY(wait_until_settled(env, timeout));
+    }
+    if (!env.cluster.acts()) {
+        return {};
+    }
+    const std::string why = site::still_connected(topology, TRY(read_cluster(env)).state, nodes);
+    return why.empty() ? Status{} : fail(ErrorKind::conflict, why);
+}
+
+Step disconnect_step(Environment& env, const site::Topology& topology,
+                     const std::vector<std::string>& nodes, const ChangeOptions& options) {
+    const auto timeout =
+        std::max<Milliseconds>(options.wait.value_or(Milliseconds()), std::chrono::minutes(15));
+    return {.name = "disconnect the remote nodes",
+            .run =
+                [&env, topology, nodes, timeout] {
+                    return disconnect_remote_nodes(env, topology, nodes, timeout)
+                        .map_error([](Error error) {
+                            error.source = ErrorSource::cluster;
+                            return error.in("the node is still connected and would be fenced if it "
+                                            "shut down; run the command again");
+                        });
+                },
+            .quiet = true};
+}
+
+/// Pacemaker is idle while a returning replica resynchronizes, and fails back only afterwards.
+std::string pending_return(const site::Topology& topology, const site::ClusterState& state,
+                           const std::vector<std::string>& nodes) {
+    for (const std::string& name : nodes) {
+        if (const site::NodeState* node = state.node(name); node == nullptr || !node->online) {
+            return name + ": join the cluster";
+        }
+    }
+    for (const site::LunEntry& lun : site::map_sites(topology, state).luns) {
+        const bool has_peer = std::ranges::count(lun.copies, true, &site::CopyEntry::running) > 1;
+        for (const site::CopyEntry& copy : lun.copies) {
+            if (has_peer && copy.running && copy.state != site::CopyState::good &&
+                std::ranges::count(nodes, copy.node) > 0) {
+                return fmt::format("{}: resynchronize on {}", lun.lun->name, copy.node);
+            }
+        }
+    }
+    return {};
+}
+
+Result<Plan> plan_undrain(Environment& env, const site::Topology& topology,
+                          std::vector<std::string> nodes, const ChangeOptions& options) {
+    site::Xml cib = TRY(env.cluster.read());
+    auto change = TRY(site::with_standby(cib, nodes, false));
+    for (const std::string& node : change.left) {
+        env.reporter.note(fmt::format("{0} was not put into standby by twinsite, and remains in "
+                                      "standby; to end it: crm_standby --node {0} --delete",
+                                      node));
+        env.findings_remain = true;
+        std::erase(nodes, node);
+    }
+    env.reporter.result("left_in_standby", change.left);
+    env.reporter.result("single_copies", Json::array());
+    Plan result =
+        plan_change(env, TRY(predict_change(env, std::move(cib), std::move(change.cib))), options);
+    if (options.wait) {
+        Step& wait = result.steps.back();
+        wait.run = [&env, topology, nodes, timeout = *options.wait, verify = wait.run] {
+            return wait_for_state(env, timeout,
+                                  [&](const site::ClusterState& state) {
+                                      return pending_return(topology, state, nodes);
+                                  })
+                .and_then(verify);
+        };
+    }
+    return result;
+}
+
+} // namespace
+
+Result<Plan> plan_drain(Environment& env, const site::Topology& topology,
+                        const std::vector<std::string>& nodes, Service service,
+                        const ChangeOptions& options) {
+    if (service == Service::all) {
+        return plan_undrain(env, topology, nodes, options);
+    }
+    auto live = TRY(read_cluster(env));
+    if (std::string why = site::last_copy_on(topology, live.state, nodes); !why.empty()) {
+        return fail(ErrorKind::conflict, std::move(why));
+    }
+    auto change =
+        TRY(service == Service::mirrors ? site::with_mirrors_only(live.cib, topology, nodes)
+                                        : site::with_standby(live.cib, nodes, true));
+    change.cib = site::with_disconnected(std::move(change.cib), live.state, nodes);
+    const auto single = service == Service::none ? site::single_copies(topology, nodes)
+                                                 : std::vector<std::string>{};
+    for (const std::string& node : change.left) {
+        env.reporter.note(node + " was not put into standby by twinsite, and remains in standby");
+    }
+    for (const std::string& sentence : single) {
+        env.reporter.note(sentence + ".");
+    }
+    env.reporter.result("left_in_standby", change.left);
+    env.reporter.result("single_copies", single);
+    Plan result = plan_change(
+        env, TRY(predict_change(env, std::move(live.cib), std::move(change.cib))), options);
+    if (!site::still_connected(topology, live.state, nodes).empty()) {
+        result.add(disconnect_step(env, topology, nodes, options));
+    }
+    return result;
+}
+
+Result<Plan> plan(Environment& env, const DrainRequest& request) {
+    const auto topology = TRY(load_topology(env));
+    const auto nodes =
+        TRY(or_bad_request(site::drain_targets(topology, request.kind, request.name)));
+    const Service drained = request.keep_mirrors ? Service::mirrors : Service::none;
+    return plan_drain(env, topology, nodes, request.undrain ? Service::all : drained,
+                      change_options(env));
+}
+
+Result<Locks> locks(Environment& /*env*/, const DrainRequest& /*request*/) {
+    return Locks{Locks::Mode::shared};
+}
+
+} // namespace twinsite::operations

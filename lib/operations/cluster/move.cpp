@@ -1,0 +1,132 @@
+#include <twinsite/config/topology_file.hpp>
+#include <twinsite/operations/cluster_requests.hpp>
+#include <twinsite/operations/live.hpp>
+#include <twinsite/operations/prediction.hpp>
+#include <twinsite/operations/provision.hpp>
+#include <twinsite/site/check.hpp>
+#include <twinsite/site/move.hpp>
+#include <twinsite/site/site_map.hpp>
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <nlohmann/json.hpp>
+
+namespace twinsite::operations {
+
+namespace {
+
+/// TEXT with the new home sites. A preferred host in the old site is removed.
+Result<std::string> text_with_homes(std::string text, const site::HomeChange& change) {
+    for (const auto& [section, names] :
+         {std::pair("luns", &change.luns), std::pair("vms", &change.vms)}) {
+        for (const std::string& name : *names) {
+            std::array<std::string_view, 3> path{section, name, "home"};
+            const std::string moved = TRY(config::set_string(text, path, change.to));
+            path.back() = "host";
+            text = moved == text ? moved : config::remove_member(moved, path).value_or(moved);
+        }
+    }
+    const auto parsed = TRY(config::parse_topology(text));
+    if (!parsed.topology) {
+        return fail(ErrorKind::invalid_config,
+                    fmt::format("with the new home the topology is not valid: {}: {}",
+                                parsed.findings.front().where, parsed.findings.front().problem));
+    }
+    return text;
+}
+
+/// Reads the file again, because it may have been edited while the cluster was waited for.
+Status store_homes(Environment& env, const site::HomeChange& change, bool distribute) {
+    const Status stored =
+        read_topology_text(env)
+            .and_then([&](const std::string& text) { return text_with_homes(text, change); })
+            .and_then([&](const std::string& text) { return write_topology(env, text); });
+    if (!stored) {
+        return fail(
+            stored.error().in("the home site was changed in the cluster, but not in the topology "
+                              "file; run the same command again, or edit \"home\" manually"));
+    }
+    env.reporter.result("file_changed", true);
+    env.reporter.note(env.topology_file + " was updated" +
+                      (distribute ? "" : "; \"twinsite sync\" copies it to the other nodes"));
+    return {};
+}
+
+/// A node that is down must not prevent a move.
+Status distribute_homes(Environment& env) {
+    if (const Status copied = distribute_topology(env); !copied) {
+        env.reporter.warning(fmt::format(
+            "Not every node has the new topology ({}); run \"twinsite sync --yes\" later.",
+            copied.error().message));
+    }
+    return {};
+}
+
+/// Pacemaker is idle while the replica in the new home site is not up to date.
+std::string pending_move(const site::Topology& moved, const site::HomeChange& change,
+                         const site::ClusterState& state) {
+    for (const site::LunEntry& lun : site::map_sites(moved, state).luns) {
+        if (moved.policy.failback == site::Failback::automatic && lun.place == site::Place::away &&
+            std::ranges::count(change.luns, lun.lun->name) > 0) {
+            return fmt::format("{}: promote in {}; \"twinsite status\" shows its copies",
+                               lun.lun->name, change.to);
+        }
+    }
+    return {};
+}
+
+} // namespace
+
+/// The cluster is changed first, because it may refuse. The file follows before any wait.
+Result<Plan> plan(Environment& env, const MoveRequest& request) {
+    const auto topology = TRY(load_topology(env));
+    const auto found = request.kind == "lun"
+                           ? site::move_lun(topology, request.name, request.to)
+                           : site::move_vm(topology, request.name, request.to, request.with_lun);
+    const auto change = TRY(
+        found || found.error().kind == ErrorKind::conflict ? found : bad_request(found.error()));
+    const std::string text = TRY(read_topology_text(env));
+    const bool edits = TRY(text_with_homes(text, change)) != text;
+    const site::Topology moved = site::with_homes(topology, change);
+    for (const site::Finding& finding : site::check(moved)) {
+        if (finding.severity == site::Severity::error) {
+            return fail(ErrorKind::conflict, finding.problem);
+        }
+    }
+    const bool distribute = env.cluster.acts() && topology.node(env.node) != nullptr &&
+                            env.topology_file == env.path(default_topology_file);
+    TRY(distribute ? check_configuration_current(env, topology) : Status());
+    Plan result = TRY(plan_apply(env, moved, {env.options.allow_restarts}));
+    env.reporter.result("file_changed", false);
+    if (edits && !result.changes_anything()) {
+        env.reporter.note(fmt::format(
+            "The cluster already has the new home site; {} would be changed.", env.topology_file));
+    }
+    if (edits) {
+        result.add(
+            {.node = env.node,
+             .name = "update " + env.topology_file,
+             .run = [&env, change, distribute] { return store_homes(env, change, distribute); },
+             .quiet = true});
+    }
+    if (distribute && (edits || env.checkpoint.resumed)) {
+        result.add({.name = "copy the topology to the other nodes",
+                    .run = [&env] { return distribute_homes(env); }});
+    }
+    if (env.options.wait) {
+        result.add({.name = "wait for Pacemaker",
+                    .effect = Effect::none,
+                    .run =
+                        [&env, moved, change] {
+                            return wait_for_state(env, *env.options.wait,
+                                                  [&](const site::ClusterState& state) {
+                                                      return pending_move(moved, change, state);
+                                                  });
+                        },
+                    .quiet = true});
+    }
+    return result;
+}
+
+} // namespace twinsite::operations

@@ -1,0 +1,224 @@
+#include "lib/operations/core/records.hpp"
+
+#include <twinsite/base/text.hpp>
+#include <twinsite/operations/live.hpp>
+#include <twinsite/operations/rolling.hpp>
+#include <twinsite/site/drain.hpp>
+#include <twinsite/site/ids.hpp>
+#include <twinsite/site/site_map.hpp>
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+namespace twinsite::operations {
+
+namespace {
+
+constexpr std::chrono::seconds rolling_poll_interval{2};
+constexpr Milliseconds shortest_drain_timeout = std::chrono::minutes(15);
+/// The checkpoint key of the node that this operation has drained.
+constexpr const char* visiting_key = "visiting";
+
+bool is_out_of_service(const site::NodeState& node) {
+    return node.standby || node.attributes.contains(site::drained_attribute);
+}
+
+std::string visited_key(const std::string& node) {
+    return completed_prefix + node;
+}
+
+/// The steps of one visit.
+struct NodeVisit {
+    Environment& env;
+    std::shared_ptr<const site::Topology> topology;
+    std::string node;
+    Milliseconds timeout{};
+
+    /// Redundancy cannot return while an interrupted run still has this node drained.
+    [[nodiscard]] Status wait_until_dispensable() const {
+        if (env.checkpoint.get(visiting_key) == node) {
+            const auto live = TRY(read_cluster(env));
+            if (const site::NodeState* own = live.state.node(node);
+                own != nullptr && is_out_of_service(*own)) {
+                for (const site::NodeState& other : live.state.nodes) {
+                    if (&other != own && topology->node(other.name) != nullptr &&
+                        (!other.online || is_out_of_service(other))) {
+                        return fail(ErrorKind::conflict,
+                                    fmt::format("cannot continue on {} while {} is out of service",
+                                                node, other.name));
+                    }
+                }
+                return {};
+            }
+        }
+        return wait_for_redundancy(env, *topology, timeout);
+    }
+
+    [[nodiscard]] Status set_service(Service service) const {
+        TRY(env.checkpoint.save(visiting_key, node));
+        const Plan change = TRY(plan_drain(env, *topology, {node}, service,
+                                           {.wait = std::max(timeout, shortest_drain_timeout)}));
+        TRY(run_steps(env, change));
+        return service == Service::all ? env.checkpoint.save(visited_key(node), "yes") : Status();
+    }
+
+    [[nodiscard]] std::string boot_key() const { return visited_key(node) + " boot ID"; }
+
+    [[nodiscard]] Result<std::string> boot_id() const {
+        const std::string id = TRY(env.remote.run_ok(
+            node, {{"cat", "/proc/sys/kernel/random/boot_id"}, {}, Milliseconds(10'000)}));
+        if (trim(id).empty()) {
+            return fail(ErrorKind::protocol, node + ": cannot read the boot ID");
+        }
+        return std::string(trim(id));
+    }
+
+    [[nodiscard]] Status reboot(const std::function<Status()>& start) const {
+        Result<std::string> now = boot_id();
+        if (env.checkpoint.get(boot_key()).empty()) {
+            TRY(now.and_then(
+                [&](const std::string& id) { return env.checkpoint.save(boot_key(), id); }));
+        }
+        const std::string before = env.checkpoint.get(boot_key());
+        const Status started = now == before ? start() : Status();
+        if (!started && started.error().kind == ErrorKind::internal) {
+            return fail(started.error()); // any other error may be the node going down
+        }
+        if (poll_until(env.clock, env.deadline(timeout), rolling_poll_interval, [&] {
+                now = boot_id();
+                return now && *now != before;
+            })) {
+            return {};
+        }
+        const std::string cause = started ? "its boot ID is unchanged" : started.error().message;
+        return fail(ErrorKind::timeout,
+                    fmt::format("{} did not reboot within {} s ({})", node, timeout.count() / 1000,
+                                now ? cause : now.error().message));
+    }
+
+    [[nodiscard]] Status wait_until_member() const {
+        const bool member =
+            poll_until(env.clock, env.deadline(timeout), rolling_poll_interval, [&] {
+                const auto live = read_cluster(env);
+                const site::NodeState* state = live ? live->state.node(node) : nullptr;
+                return state != nullptr && state->online && !state->pending;
+            });
+        return member ? Status() : fail(ErrorKind::timeout, node + " did not rejoin the cluster");
+    }
+
+    [[nodiscard]] Step service_step(const char* name, Service service) const {
+        return {.node = node,
+                .name = name,
+                .details = {fmt::format("{0}$ twinsite {1} node {0}{2} --yes", node,
+                                        service == Service::all ? "undrain" : "drain",
+                                        service == Service::mirrors ? " --keep-mirrors" : "")},
+                .run = [*this, service] {
+                    return set_service(service).map_error([&](const Error& error) {
+                        return Error{error.kind,
+                                     fmt::format("{} could not be {}: {}", node,
+                                                 service == Service::all ? "undrained" : "drained",
+                                                 error.message)};
+                    });
+                }};
+    }
+};
+
+std::vector<Step> steps_while_drained(const NodeVisit& on, Visit visit) {
+    std::vector<Step> steps = std::move(visit.work);
+    for (Step& step : steps) {
+        step.once = true;
+    }
+    const site::Node& node = *on.topology->node(on.node);
+    if (visit.reboot) {
+        if (node.storage) {
+            steps.push_back(on.service_step("stop its mirrors", Service::none));
+            for (const std::string& sentence : site::single_copies(*on.topology, {on.node})) {
+                steps.back().details.push_back(sentence + ".");
+            }
+        }
+        visit.reboot->run = [on, start = visit.reboot->run] { return on.reboot(start); };
+        steps.push_back(*std::move(visit.reboot));
+    }
+    if (!node.remote) { // a remote node connects when it is undrained
+        steps.push_back({.node = on.node,
+                         .name = "wait until it is online",
+                         .effect = Effect::none,
+                         .run = [on] { return on.wait_until_member(); }});
+    }
+    for (Step& step : steps) {
+        step.run = [name = on.node, work = step.run] {
+            return work().map_error([&](const Error& error) {
+                return Error{error.kind,
+                             fmt::format("{0}; {1} stays drained: after the repair, repeat this "
+                                         "command, or run \"twinsite undrain node {1} --yes\"",
+                                         error.message, name)};
+            });
+        };
+    }
+    return steps;
+}
+
+} // namespace
+
+Status wait_for_redundancy(Environment& env, const site::Topology& topology, Milliseconds timeout) {
+    const auto deadline = env.deadline(timeout);
+    for (std::string reported;; env.clock.pause(rolling_poll_interval)) {
+        const auto live = read_cluster(env);
+        if (live) {
+            const auto drained = std::ranges::find_if(live->state.nodes, is_out_of_service);
+            if (drained != live->state.nodes.end()) {
+                return fail(ErrorKind::conflict,
+                            fmt::format("{0} is drained or in standby: run \"twinsite undrain node "
+                                        "{0} --yes\" first",
+                                        drained->name));
+            }
+        }
+        const std::string missing =
+            live ? site::missing_in(site::map_sites(topology, live->state)) : live.error().message;
+        if (missing.empty()) {
+            return {};
+        }
+        if (deadline.passed(env.clock)) {
+            return fail(ErrorKind::timeout,
+                        fmt::format("timed out after {} s: {}; no further node was changed",
+                                    timeout.count() / 1000, missing));
+        }
+        if (std::exchange(reported, missing) != missing) {
+            env.reporter.note("Waiting: " + missing);
+        }
+    }
+}
+
+Plan plan_rolling(Environment& env, const site::Topology& topology, std::vector<Visit> visits,
+                  Milliseconds timeout) {
+    const auto shared = std::make_shared<const site::Topology>(topology);
+    const char* const wait = "wait for full redundancy";
+    // No other node can be drained before the one that an interrupted run left drained is back.
+    std::ranges::stable_partition(
+        visits, [&](const Visit& visit) { return visit.node == env.checkpoint.get(visiting_key); });
+    Plan result;
+    for (Visit& visit : visits) {
+        if (!env.checkpoint.get(visited_key(visit.node)).empty()) {
+            env.reporter.note(visit.node + " is skipped, because the unfinished run completed it.");
+            continue;
+        }
+        const NodeVisit on{env, shared, visit.node, timeout};
+        result.add({.name = wait, .effect = Effect::none, .run = [on] {
+                        return on.wait_until_dispensable();
+                    }});
+        // Never skipped: the operator may have undrained the node since the interruption. Once a
+        // reboot has been requested, its mirrors must not start again.
+        const bool rebooting =
+            topology.node(on.node)->storage && !env.checkpoint.get(on.boot_key()).empty();
+        result.add(on.service_step("drain", rebooting ? Service::none : Service::mirrors));
+        result.append({steps_while_drained(on, std::move(visit))});
+        result.add(on.service_step("undrain", Service::all));
+    }
+    result.add({.name = wait, .effect = Effect::none, .run = [&env, shared, timeout] {
+                    return wait_for_redundancy(env, *shared, timeout);
+                }});
+    return result;
+}
+
+} // namespace twinsite::operations

@@ -1,0 +1,258 @@
+// apply, drain, move, maintain, balance, go-live and resolve on a model of a four-node cluster.
+#include "tests/support/topologies.hpp"
+#include "tests/unit/operations/fake_environment.hpp"
+
+#include <twinsite/base/file.hpp>
+#include <twinsite/base/text.hpp>
+#include <twinsite/operations/cluster_requests.hpp>
+#include <twinsite/site/change.hpp>
+#include <twinsite/site/drain.hpp>
+#include <twinsite/site/ids.hpp>
+
+#include <gmock/gmock.h>
+
+#include <nlohmann/json.hpp>
+
+namespace twinsite::operations {
+namespace {
+
+using ::testing::HasSubstr;
+
+struct ClusterModel : testing::FakeEnvironment {
+    struct Copy {
+        bool standalone = true;
+        bool discards = false;
+        bool promoted = false;
+        bool up_to_date = true;
+    };
+    std::map<std::string, Copy> copies{{"rz1-a", {}}, {"rz2-a", {}}}; ///< of red
+    std::map<std::string, int> boots;
+    std::set<std::string> facts;
+    std::string upgrade_fails_on;
+
+    ClusterModel()
+        : FakeEnvironment(testing::example_text()) {
+        nodes.local = env.node = "rz1-b";
+        auto& resources = cluster.state.resources;
+        const site::Topology topology = testing::example_topology();
+        for (const site::Lun& lun : topology.luns) {
+            resources[site::mirror_id(lun.name)].running = {{"rz1-a", lun.home == "rz1"},
+                                                            {"rz2-a", lun.home == "rz2"}};
+            resources["address_" + lun.name].running =
+                resources["target_" + lun.name].running = {{lun.home + "-a"}};
+            score("rz1-a", lun.name) = score("rz2-a", lun.name) = "10000";
+        }
+        for (const site::Vm& vm : topology.vms) {
+            resources[site::vm_id(vm.name)].running = {{vm.home + "-b"}};
+        }
+        cluster.interpret = [this](const site::Xml& cib) {
+            site::ClusterState state = cluster.state;
+            for (site::NodeState& each : state.nodes) {
+                each.standby = site::nodes_in_standby(cib).contains(each.name);
+            }
+            return state;
+        };
+        nodes.on_program = [this](const std::string& name, const deploy::Program& program) {
+            return answer(name, program.argv);
+        };
+    }
+
+    site::NodeState& node(const std::string& name) {
+        return *std::ranges::find(cluster.state.nodes, name, &site::NodeState::name);
+    }
+    std::string& score(const std::string& name, const std::string& lun) {
+        return node(name).attributes["master-mirror_" + lun];
+    }
+    bool connected() {
+        return !copies["rz1-a"].standalone && !copies["rz2-a"].standalone &&
+               copies["rz1-a"].discards != copies["rz2-a"].discards;
+    }
+
+    void lose_rz2() {
+        nodes.unreachable = {"rz2-a", "rz2-b"};
+        for (const std::string& name : nodes.unreachable) {
+            node(name).online = false;
+            node(name).unclean = true;
+        }
+        cluster.state.quorate = false;
+        cluster.votes = site::Quorum{.expected_votes = 4, .total_votes = 2};
+    }
+
+    process::Output answer(const std::string& name, const std::vector<std::string>& argv) {
+        const std::string& program = argv.front();
+        if (program == "upgrade" || program == "systemctl") {
+            EXPECT_EQ(site::nodes_in_standby(cluster.cib), std::set{name});
+            facts.insert(program + " " + name);
+            boots[name] += program == "systemctl" ? 1 : 0;
+            return {name == upgrade_fails_on ? 100 : 0, "", ""};
+        }
+        if (program == "stonith_admin") {
+            node(argv.back()).unclean = false;
+        } else if (program == "attrd_updater" &&
+                   join(argv, " ").find("--delete") != std::string::npos) {
+            facts.erase("loss accepted");
+        } else if (program == "attrd_updater") {
+            facts.insert("loss accepted");
+        } else if (program == "drbdadm") {
+            EXPECT_EQ(std::exchange(copies[name].standalone, argv[1] != "connect"),
+                      argv[1] == "connect");
+            copies[name].discards = argv[2] == "--discard-my-data";
+        } else if (argv[1] == "copies") {
+            Json json{{"version", 1}};
+            json["luns"]["red"] = {{"configured", true},
+                                   {"connected", connected()},
+                                   {"standalone", copies[name].standalone},
+                                   {"split_brain", false},
+                                   {"up_to_date", copies[name].up_to_date},
+                                   {"detected", 0},
+                                   {"written_kib", 8},
+                                   {"promoted", copies[name].promoted}};
+            return {0, json.dump(), ""};
+        }
+        return {0, program == "cat" ? std::to_string(boots[name]) : "", ""};
+    }
+
+    std::string error_of(const auto& request) {
+        return execute(make_operation("request", request)).error.value_or(Error()).message;
+    }
+};
+
+void expect_cluster_contract(
+    const auto& request, const std::function<void(ClusterModel&)>& prepare = [](ClusterModel&) {}) {
+    testing::expect_operation_contract([&] {
+        const auto model = std::make_shared<ClusterModel>();
+        prepare(*model);
+        model->env.options.wait = Milliseconds(5000);
+        return testing::OperationCase{model, make_operation("request", request), [model] {
+                                          return Json{model->facts, model->boots,
+                                                      model->connected(),
+                                                      model->cluster.state.quorate}
+                                              .dump();
+                                      }};
+    });
+}
+
+TEST(ClusterContract, apply) {
+    expect_cluster_contract(ApplyRequest{}, [](ClusterModel& model) {
+        EXPECT_TRUE(write_note(model.env.topology_file,
+                               testing::example_with("\"priority\": 5", "\"priority\": 6")));
+    });
+}
+
+TEST(ClusterContract, drain_and_undrain) {
+    expect_cluster_contract(DrainRequest{"site", "rz2"});
+    expect_cluster_contract(DrainRequest{"site", "rz2", true}, [](ClusterModel& model) {
+        EXPECT_EQ(model.error_of(DrainRequest{"site", "rz2"}), "");
+    });
+}
+
+TEST(ClusterContract, move) {
+    expect_cluster_contract(MoveRequest{"lun", "red", "rz2"});
+}
+
+TEST(ClusterContract, maintain_reboots_each_node_once) {
+    expect_cluster_contract(MaintainRequest{"upgrade", true, {"rz2-a", "rz2-b"}});
+}
+
+TEST(ClusterContract, go_live) {
+    expect_cluster_contract(GoLiveRequest{{"rz1", {}, {}}}, &ClusterModel::lose_rz2);
+}
+
+TEST(ClusterContract, resolve) {
+    expect_cluster_contract(ResolveRequest{{"red"}, "rz2"});
+}
+
+TEST(ClusterOperations, maintain_drains_a_node_again_that_was_undrained_after_a_failure) {
+    ClusterModel model;
+    model.upgrade_fails_on = "rz2-a";
+    const MaintainRequest request{"upgrade", true};
+    EXPECT_THAT(model.error_of(request), HasSubstr("rz2-a stays drained"));
+    model.upgrade_fails_on.clear();
+    model.node("rz2-b").online = false;
+    EXPECT_THAT(model.error_of(request), HasSubstr("while rz2-b is out of service"));
+    model.node("rz2-b").online = true;
+    EXPECT_FALSE(
+        model.execute(make_operation("undrain", DrainRequest{"node", "rz2-a", true})).error);
+    EXPECT_EQ(model.error_of(request), "");
+    EXPECT_EQ(Json(model.boots).dump(), R"({"rz1-a":1,"rz2-a":1,"rz2-b":1})");
+}
+
+TEST(ClusterOperations, undrain_waits_for_the_resynchronization_and_the_failback) {
+    ClusterModel model;
+    ASSERT_EQ(model.error_of(DrainRequest{"site", "rz1"}), "");
+    model.cluster.running = true;
+    model.score("rz1-a", "red") = "-INFINITY";
+    int seconds = 0;
+    model.clock.on_pause = [&] {
+        model.score("rz1-a", "red") = ++seconds < 15 ? "-INFINITY" : "10000";
+    };
+    model.cluster.schedule = [&](const site::Xml& /*cib*/) {
+        return std::vector<site::Movement>(seconds >= 15 && seconds < 20 ? 1 : 0);
+    };
+    model.env.options.wait = std::chrono::seconds(5);
+    EXPECT_THAT(model.error_of(DrainRequest{"site", "rz1", true}),
+                HasSubstr("red: resynchronize on rz1-a"));
+    EXPECT_TRUE(unfinished_operations(model.env).value().empty());
+    model.env.options.wait = std::chrono::seconds(120);
+    EXPECT_EQ(model.error_of(DrainRequest{"site", "rz1", true}), "");
+    EXPECT_EQ(seconds, 20);
+}
+
+TEST(ClusterOperations, apply_ignores_the_empty_set_that_a_resource_restart_leaves) {
+    ClusterModel model;
+    site::Xml& group =
+        *model.cluster.cib.ensure("configuration").ensure("resources").child_with_id("lun_red");
+    group.children.insert(group.children.begin(), {"utilization", {{"id", "first"}}, {}});
+    group.add({"meta_attributes", {{"id", "left-behind"}}, {}});
+    EXPECT_FALSE(model.preview(make_operation("apply", ApplyRequest{})).error)
+        << model.reporter.text;
+    std::ranges::reverse(group.children);
+    EXPECT_TRUE(model.preview(make_operation("apply", ApplyRequest{})).error);
+    EXPECT_THAT(model.reporter.text, HasSubstr("lun_red  (the order or the IDs of its elements)"));
+}
+
+TEST(ClusterOperations, go_live_contacts_no_other_node_and_withdraws_a_failed_acceptance) {
+    ClusterModel model;
+    model.lose_rz2();
+    model.cluster.votes->total_votes = 1;
+    EXPECT_THAT(model.error_of(GoLiveRequest{{"rz1", {}, {}}}), HasSubstr("still has no quorum"));
+    EXPECT_FALSE(model.facts.contains("loss accepted"));
+    model.cluster.votes->total_votes = 2;
+    EXPECT_EQ(model.error_of(GoLiveRequest{{"rz1", {}, {}}}), "");
+    EXPECT_TRUE(model.facts.contains("loss accepted"));
+    EXPECT_THAT(model.nodes.log, ::testing::Each(::testing::StartsWith("rz1-b$")));
+}
+
+TEST(ClusterOperations, resolve_needs_no_cluster_and_only_one_standalone_side) {
+    for (const char* connecting : {"rz1-a", "rz2-a"}) {
+        ClusterModel model;
+        model.cluster.error = Error{ErrorKind::unreachable, "Pacemaker is not running"};
+        model.copies[connecting].standalone = false;
+        EXPECT_EQ(model.error_of(ResolveRequest{{"red"}, "rz2"}), "");
+        EXPECT_TRUE(model.connected() && model.copies["rz1-a"].discards);
+    }
+}
+
+TEST(ClusterOperations, resolve_does_not_report_success_with_one_side_unreachable) {
+    ClusterModel model;
+    model.nodes.unreachable = {"rz1-a"};
+    EXPECT_THAT(model.error_of(ResolveRequest{{"red"}, "rz2"}), HasSubstr("not resolved yet"));
+    EXPECT_FALSE(model.copies["rz2-a"].standalone);
+    EXPECT_THAT(model.reporter.text, HasSubstr("on rz1-a: twinsite resolve red --keep rz2 --yes"));
+}
+
+TEST(ClusterOperations, resolve_changes_neither_copy_if_one_side_refuses) {
+    for (const std::string reason :
+         {"demote it first", "is not up to date", "choose with --keep"}) {
+        ClusterModel model;
+        model.copies["rz1-a"].promoted = reason.starts_with("demote");
+        model.copies["rz2-a"].up_to_date = !reason.starts_with("is not");
+        const auto outcome = model.execute(make_operation(
+            "resolve", ResolveRequest{{"red"}, reason.starts_with("choose") ? "" : "rz2"}));
+        EXPECT_TRUE(outcome.findings_remain && outcome.steps.empty());
+        EXPECT_THAT(model.reporter.text, HasSubstr(reason));
+    }
+}
+
+} // namespace
+} // namespace twinsite::operations
