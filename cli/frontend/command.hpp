@@ -97,8 +97,11 @@ struct Command {
 };
 
 // One for each file in cli/commands.
+void add_alert_commands(Command& root);
 void add_cluster_commands(Command& root);
 void add_disk_commands(Command& root);
+void add_grant_commands(Command& root);
+void add_internal_commands(Command& root);
 void add_journal_commands(Command& root);
 void add_provision_commands(Command& root);
 void add_status_commands(Command& root);
