@@ -1,23 +1,19 @@
 find_package(CLI11 REQUIRED)
 file(GLOB_RECURSE sources CONFIGURE_DEPENDS *.cpp)
-list(FILTER sources EXCLUDE REGEX "/cli/(commands|frontend)/")
 twinsite_program(
   twinsite OUTPUT twinsite DESTINATION ${CMAKE_INSTALL_BINDIR}
   SOURCES ${sources}
-  LINK twinsite_arbiter twinsite_backup twinsite_base twinsite_process twinsite_site twinsite_config twinsite_cluster twinsite_deploy twinsite_mirror twinsite_votes CLI11::CLI11
-       nlohmann_json::nlohmann_json)
+  LINK twinsite_operations CLI11::CLI11)
 target_compile_definitions(
   twinsite PRIVATE TWINSITE_VERSION="${PROJECT_VERSION}"
-                   TWINSITE_DRBD_HANDLER="${CMAKE_INSTALL_FULL_LIBEXECDIR}/twinsite/drbd-handler")
-set_source_files_properties(rehearse.cpp PROPERTIES COMPILE_DEFINITIONS
-  TWINSITE_REHEARSE="${CMAKE_INSTALL_FULL_LIBEXECDIR}/twinsite-lab/twinsite-rehearse")
+                   TWINSITE_REHEARSE="${CMAKE_INSTALL_FULL_LIBEXECDIR}/twinsite-lab/twinsite-rehearse")
 install(DIRECTORY ${PROJECT_SOURCE_DIR}/examples DESTINATION ${CMAKE_INSTALL_DOCDIR})
 install(FILES ${PROJECT_SOURCE_DIR}/share/topology.schema.json DESTINATION ${TWINSITE_DATA_DIR})
 install(DIRECTORY ${PROJECT_SOURCE_DIR}/share/monitoring DESTINATION ${TWINSITE_DATA_DIR})
 install(DIRECTORY ${PROJECT_SOURCE_DIR}/share/systemd/ DESTINATION lib/systemd/system
         PATTERN 10-sandbox.conf EXCLUDE)
 install(DIRECTORY ${PROJECT_SOURCE_DIR}/share/systemd/pacemaker.service.d/
-        DESTINATION lib/systemd/system/pacemaker_remote.service.d)
+        DESTINATION lib/systemd/system/pacemaker_remote.service.d PATTERN 60-twinsite-watchdog.conf EXCLUDE)
 foreach(service load metrics site-map)
   install(FILES ${PROJECT_SOURCE_DIR}/share/systemd/10-sandbox.conf
           DESTINATION lib/systemd/system/twinsite-${service}.service.d)

@@ -1,100 +1,90 @@
 // twinsite: generates, checks and shows the configuration of a two-site cluster.
-#include "cli/arguments.hpp"
-#include "cli/commands.hpp"
-#include "cli/edited_topology.hpp"
-#include "cli/fleet.hpp"
-#include "cli/help.hpp"
+#include "cli/frontend/console.hpp"
+#include "cli/frontend/output.hpp"
+#include "cli/frontend/parser.hpp"
+#include "cli/frontend/system.hpp"
 
+#include <twinsite/base/table.hpp>
 #include <twinsite/base/text.hpp>
 
-#include <fmt/format.h>
+#include <unistd.h>
 
-#include <CLI/CLI.hpp>
 #include <algorithm>
 #include <cerrno>
 #include <cstdio>
-#include <exception>
-#include <set>
-#include <string>
-#include <system_error>
-#include <vector>
+#include <cstring>
 
 namespace twinsite::cli {
 
 namespace {
 
-/// Whether the command that was given changes the topology file, the nodes, or what is on a disk.
-bool changes_files(const CLI::App& app) {
-    const std::set<std::string> verbs{"deploy",  "sync",     "lun",         "volume",
-                                      "vm",      "node",     "move",        "clone",
-                                      "restore", "snapshot", "certificate", "maintain"};
-    const CLI::App* command = app.get_subcommands().front();
-    if (!verbs.contains(command->get_name())) {
-        return false;
+std::string usage_error(const Invocation& given, Context& context) {
+    if (!given.error.empty()) {
+        return given.error;
     }
-    const auto below = command->get_subcommands();
-    const auto given = [&](const char* name) {
-        const auto* option = (below.empty() ? command : below.front())->get_option_no_throw(name);
-        return option != nullptr && option->count() > 0;
+    std::string error = given.command->validate ? given.command->validate(context) : "";
+    if (error.empty() && given.output != "text" && given.output != "json" &&
+        std::ranges::count(given.command->formats, given.output) == 0) {
+        return "--output: " + given.output + " is for status only";
+    }
+    return error;
+}
+
+operations::Outcome execute(const Invocation& given, Context& context) {
+    operations::RunOptions& options = context.env.options;
+    options.yes |= given.command->style.immediate && !options.dry_run;
+    options.dry_run |= given.command->style.advisory && !options.yes;
+    operations::Operation operation = given.command->operation();
+    operation.request = given.request;
+    operation.command_line = quoted_words(context.words);
+    operation.canonical = [&](const std::string& line) {
+        return line == join(context.words, " ") ? given.request
+                                                : parse_command_line(split(line))->request;
     };
-    return given("--yes") && !given("--vm-config-dir"); // that one works on local copies
+    return operations::run(context.env, operation);
 }
 
-Exit carry_out(const CLI::App& app, const Arguments& arguments) {
-    const Options& options = arguments.options;
-    const bool locks =
-        (changes_files(app) && restores_into_cluster(arguments.restore)) || arguments.balance.apply;
-    const auto lock = locks ? lock_cluster(options) : Result<FileDescriptor>();
-    if (!lock) {
-        return report(options, lock.error(), Exit::findings);
+Exit dispatch(const std::vector<std::string>& words) {
+    const auto given = parse_command_line(words);
+    if (!given->help.empty()) {
+        std::fputs(given->help.c_str(), stdout);
+        return Exit::fine;
     }
-    if (const auto journal = locks ? check_journal_version(options) : Status{}; !journal) {
-        return report(options, journal.error(), Exit::findings);
+    const auto console = make_console();
+    operations::Environment env = system_environment(*console);
+    env.topology_file = given->topology;
+    env.options = given->options;
+    if (given->wait_s > 0) {
+        env.options.wait = std::chrono::seconds(given->wait_s);
     }
-    const Exit exit = arguments.action();
-    if (exit == Exit::fine) {
-        mark_finished(options);
+    const bool colour =
+        colour_wanted(::isatty(STDOUT_FILENO) == 1, std::getenv("NO_COLOR"), std::getenv("TERM"));
+    Context context{env, given->output, given->output == "json", colour, false, words};
+    if (const std::string error = usage_error(*given, context); !error.empty()) {
+        report(context, {ErrorKind::invalid_config, error}, Exit::usage);
+        std::fprintf(stderr, "Run \"twinsite %s%s--help\" for usage.\n", given->path.c_str(),
+                     given->path.empty() ? "" : " ");
+        return Exit::usage;
     }
-    return exit;
-}
-
-int usage_error(const CLI::App& app, const std::vector<std::string>& words,
-                const CLI::ParseError& problem) {
-    const CLI::App* command = &app;
-    while (!command->get_subcommands().empty()) {
-        command = command->get_subcommands().front();
+    const Command& command = *given->command;
+    console->options = {context.json, colour, given->progress,
+                        command.writes_data && command.writes_data()};
+    if (command.operation && !(command.read_only && command.read_only())) {
+        return console->finish(execute(*given, context));
     }
-    const std::string wrong = explain_misuse(app, words);
-    fmt::print(stderr, "twinsite: {}\nRun \"twinsite {}{}--help\" for usage.\n",
-               wrong.empty() ? plain_parser_message(problem.what()) : wrong, command_path(*command),
-               command == &app ? "" : " ");
-    return static_cast<int>(Exit::usage);
-}
-
-int run(int argc, char** argv) {
-    const std::vector<std::string> words(argv + 1, argv + std::max(argc, 1));
-    Arguments arguments;
-    arguments.words = words;
-    arguments.options.command_line = join(words, " ");
-    CLI::App app{"Site affinity for a two-site Pacemaker cluster"};
-    describe(app, arguments);
-    try {
-        app.parse(argc, argv);
-        arguments.settle();
-    } catch (const CLI::ParseError& problem) {
-        return problem.get_exit_code() == 0 ? app.exit(problem) : usage_error(app, words, problem);
-    }
-    return static_cast<int>(carry_out(app, arguments));
+    const auto exit = command.action(context);
+    return exit ? *exit : console->finish(exit.error());
 }
 
 /// A configuration that a full disk cut short must not look like a whole one.
-int written(int exit_code) {
+Exit written(Exit exit) {
+    errno = 0;
     if (std::fflush(stdout) == 0 && std::ferror(stdout) == 0) {
-        return exit_code;
+        return exit;
     }
-    fmt::print(stderr, "twinsite: not all of the output could be written: {}\n",
-               std::generic_category().message(errno));
-    return static_cast<int>(Exit::usage);
+    std::fprintf(stderr, "twinsite: not all of the output could be written: %s\n",
+                 errno == 0 ? "write error" : std::strerror(errno));
+    return Exit::usage;
 }
 
 } // namespace
@@ -102,10 +92,13 @@ int written(int exit_code) {
 } // namespace twinsite::cli
 
 int main(int argc, char** argv) {
+    using namespace twinsite::cli;
     try {
-        return twinsite::cli::written(twinsite::cli::run(argc, argv));
+        return static_cast<int>(written(dispatch({argv + 1, argv + std::max(argc, 1)})));
     } catch (const std::exception& bug) {
-        fmt::print(stderr, "twinsite: internal error: {}\n", bug.what());
-        return static_cast<int>(twinsite::cli::Exit::usage);
+        if (std::ferror(stdout) == 0) {
+            std::fprintf(stderr, "twinsite: internal error: %s\n", bug.what());
+        }
+        return static_cast<int>(written(Exit::usage));
     }
 }

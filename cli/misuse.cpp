@@ -1,4 +1,3 @@
-#include "cli/arguments.hpp"
 #include "cli/help.hpp"
 
 #include <twinsite/base/text.hpp>

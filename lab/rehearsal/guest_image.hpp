@@ -1,7 +1,7 @@
 // An admin's own guest, in place of the tiny one.
 #pragma once
 
-#include "cli/arguments.hpp"
+#include "cli/rehearse.hpp"
 
 #include <twinsite/base/result.hpp>
 #include <twinsite/site/topology.hpp>

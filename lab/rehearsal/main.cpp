@@ -1,5 +1,5 @@
 // What `twinsite rehearse` hands over to, with the arguments that it has checked.
-#include "cli/arguments.hpp"
+#include "cli/rehearse.hpp"
 #include "lab/rehearsal/rehearsal.hpp"
 #include "lab/rehearsal/report.hpp"
 
@@ -11,17 +11,19 @@ namespace twinsite::lab {
 namespace {
 
 cli::Exit run(int argc, char** argv) {
-    cli::Options common;
+    std::string topology = operations::default_topology_file;
     cli::RehearseOptions options;
     std::string output;
     CLI::App app;
     app.fallthrough()->require_subcommand(1);
-    app.add_option("--topology", common.topology);
+    app.add_option("--topology", topology);
     app.add_option("--output", output);
-    cli::describe_rehearse(app, options);
+    app.add_flag_callback("--json", [&output] { output = "json"; });
+    app.add_option("--progress");
+    cli::add_rehearse_options(app.add_subcommand("rehearse"), options);
     app.parse(argc, argv);
     if (options.topology.empty()) {
-        options.topology = common.topology;
+        options.topology = topology;
     }
     const auto exit = rehearse(options, output == "json");
     if (exit) {

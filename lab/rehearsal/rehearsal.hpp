@@ -1,8 +1,8 @@
 // `twinsite rehearse` from its options to its report.
 #pragma once
 
-#include "cli/arguments.hpp"
-#include "cli/command.hpp"
+#include "cli/frontend/command.hpp"
+#include "cli/rehearse.hpp"
 
 #include <twinsite/base/result.hpp>
 

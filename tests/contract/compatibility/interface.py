@@ -108,9 +108,10 @@ def literals():
     for directory in ("cli", "lib", "twinsited", "agents/alert"):
         for file in (SOURCE / directory).rglob("*.cpp"):
             text = file.read_text()
-            if directory in ("cli", "agents/alert") and re.search(r"Json|nlohmann", text):
+            if (directory in ("cli", "agents/alert") or "operations" in file.parts) and re.search(r"Json|nlohmann", text):
                 keys = re.findall(r'(?:\{|\},\s+)\{"([a-z_]+)",(?!\s+"-)|\["([a-z_]+)"\] =', text)
                 yield from (f"json-key {first or second}" for first, second in keys)
+            yield from (f"json-key {key}" for key in re.findall(r'\b(?:result|append)\(\s*"([a-z_]+)",', text))
             yield from (f"metric {name}" for name in re.findall(r'"(ha_cluster_\w+)"', text))
             yield from (f"metric ha_cluster_twinsite_{name}" for name in re.findall(r'Family ?\w*\(\s*out,\s+"(\w+)"', text))
 

@@ -41,6 +41,12 @@ const std::map<std::string_view, Names> libraries{
     {"cluster", {"base", "process", "site", "xml"}},
     {"deploy", {"base", "process", "site"}},
     {"backup", {"base", "deploy", "site"}},
+    {"grant", {"base", "initiator", "log", "xml"}},
+    {"guard", {"attrd", "base", "hypervisor", "process", "xml"}},
+    {"alerts", {"base", "process", "xml"}},
+    {"operations",
+     {"alerts", "arbiter", "backup", "base", "cluster", "config", "deploy", "grant", "mirror",
+      "power", "process", "quorum", "site"}},
 };
 
 /// The folders of lib/site, and whose headers each includes besides its own.
@@ -49,7 +55,7 @@ const std::map<std::string_view, Names> site_folders{
     {"render", {"model"}},
     {"predict", {"model"}},
     {"status", {"model"}},
-    {"check", {"model", "predict", "status"}},
+    {"check", {"model", "predict", "render", "status"}},
     {"change", {"model", "check", "predict", "status"}},
     {"importing", {"model", "render"}},
 };
@@ -57,13 +63,13 @@ const std::map<std::string_view, Names> site_folders{
 /// The public headers of each of these folders: include/twinsite/site has them side by side.
 const std::map<std::string_view, Names> site_headers{
     {"model",
-     {"cib_values", "corosync_text", "domain", "finding", "host_capabilities", "ids", "load",
-      "marks", "state", "times", "topology", "topology_field", "topology_fields", "utilization",
-      "xml"}},
+     {"action_history", "backup_schedule", "cib_values", "corosync_text", "domain", "finding",
+      "host_capabilities", "ids", "load", "marks", "state", "times", "topology", "topology_field",
+      "topology_fields", "utilization", "xml"}},
     {"render", {"render"}},
     {"predict", {"capacity", "what_if"}},
     {"status", {"site_map", "vm_list"}},
-    {"check", {"check", "domain_check"}},
+    {"check", {"assessment", "check", "domain_check", "self_fencing"}},
     {"change",
      {"addition", "change", "disk_move", "domain_edit", "drain", "go_live", "move", "preserved",
       "resolve", "xml_patch"}},
@@ -83,6 +89,7 @@ const std::map<std::string_view, Names> c_libraries{
     {"net-snmp/", {"lib/power"}},
     {"curl/", {"lib/http"}},
     {"gnutls/", {"lib/backup", "lib/deploy"}},
+    {"nettle/", {"lib/grant"}},
     {"uuid/", {"lib/base", "lib/target"}},
     {"slirp/", {"lab/wires"}},
     {"CLI/", {"cli"}},
@@ -199,6 +206,49 @@ TEST(Layering, private_headers_stay_at_home) {
             EXPECT_TRUE(is_below(file, first_two(header))) << file << " includes " << header;
         }
     }
+}
+
+/// "FILE: WORD" for each of WORDS in the code below DIRECTORIES, without comment lines.
+std::vector<std::string> occurrences(const Names& directories, const Names& words) {
+    std::vector<std::string> found;
+    for (const std::string_view directory : directories) {
+        for (const auto& entry :
+             fs::recursive_directory_iterator(fs::path(TWINSITE_SOURCE_DIR) / directory)) {
+            const std::string text = read_file(entry.path()).value_or("");
+            for (const std::string_view line : lines(text)) {
+                for (const std::string_view word : words) {
+                    if (!trim(line).starts_with("//") && line.find(word) != std::string::npos) {
+                        found.push_back(fs::relative(entry.path(), TWINSITE_SOURCE_DIR).string() +
+                                        ": " + std::string(word));
+                    }
+                }
+            }
+        }
+    }
+    return found;
+}
+
+TEST(Layering, operations_use_only_their_environment) {
+    EXPECT_EQ(
+        occurrences({"lib/operations", "include/twinsite/operations"},
+                    {"fmt::print", "printf(", "puts(", "std::cout", "std::cerr", "stdout)",
+                     "stderr)", "Exit::", "<Exit>", "::exit(", "CLI::", "\"cli/", "SystemClock",
+                     "SystemCommandRunner", "open_configuration", "gethostname"}),
+        std::vector<std::string>());
+}
+
+/// Operations are combined by joining plans, never by running one command from another.
+TEST(Layering, only_main_calls_the_runner) {
+    EXPECT_EQ(
+        occurrences({"cli", "lib/operations"}, {"operations::run(", " run(env", " run(context.env",
+                                                "Exit run_", "Exit> run_"}),
+        std::vector<std::string>{"cli/main.cpp: operations::run("});
+}
+
+TEST(Layering, each_tool_has_one_adapter) {
+    EXPECT_EQ(occurrences({"cli", "lib/operations", "lib/deploy", "lib/backup", "lib/site/change"},
+                          {"{\"cibadmin\", ", "{\"drbdadm\", ", "BatchMode"}),
+              std::vector<std::string>{"lib/deploy/session.cpp: BatchMode"});
 }
 
 TEST(Layering, a_c_library_stays_in_its_adapter) {
