@@ -16,6 +16,9 @@ namespace {
 
 using nlohmann::json;
 
+/// How long the membership of a host with a flapping link must be stable before it is acted on.
+constexpr Milliseconds flap_damping{15'000};
+
 Reply reply(const Verdict& verdict) {
     return {verdict.proof, 0, verdict.reason};
 }
@@ -45,6 +48,37 @@ std::string Arbiter::copies_beside(const std::string& host) const {
     return join(copies, " ");
 }
 
+Reply Arbiter::without_witness(std::string_view question, const std::string& host) const {
+    const bool enough = without(members_, {host}).size() >= plan_.hosts.quorum();
+    if (enough && (question == question::off ||
+                   (question == question::condemn && !members_.contains(host)))) {
+        return {Proof::given, 0, "these hosts are quorate without the witness"};
+    }
+    // While the lease lasts, only one response may have been lost.
+    return {has_lease() && !enough ? Proof::not_yet : Proof::refused, 0,
+            fmt::format("the witness is required: {}", witness_error_)};
+}
+
+/// A host that rejoins just as it is reported fenced resets itself. Guests write without
+/// containment, so it can wait while the link is flapping.
+Verdict Arbiter::containment(const std::string& host) const {
+    Verdict verdict = is_contained(plan_.hosts, standing(), seen_, host);
+    if (verdict.proof == Proof::given && flaps_of(host) > 0 &&
+        silence_of(host).gone < flap_damping) {
+        return {Proof::not_yet, fmt::format("the link to {} is flapping", host)};
+    }
+    return verdict;
+}
+
+/// Links return one pair of hosts at a time, so a membership may briefly omit a healthy host.
+bool Arbiter::may_rejoin_soon(const std::string& host) const {
+    const auto its = seen_.present.find(host);
+    return its != seen_.present.end() && !members_.contains(host) &&
+           (ring_followed_quickly_ || !its->second.members.contains(plan_.own)) &&
+           silence_of(host).gone < 4 * flap_damping &&
+           standing().ring_age < plan_.notice + Milliseconds(1'000);
+}
+
 /// A host that is gone: what may be done about it.
 Reply Arbiter::about_host(std::string_view question, const std::string& host) {
     if (plan_.hosts.site_of(host).empty()) {
@@ -55,19 +89,29 @@ Reply Arbiter::about_host(std::string_view question, const std::string& host) {
         return {Proof::given, 0, copies_beside(host)};
     }
     if (!has_lease() || !witness_error_.empty()) {
-        const bool enough = without(members_, {host}).size() >= plan_.hosts.quorum();
-        const bool may = question == question::off ||
-                         (question == question::condemn && !members_.contains(host));
-        return may && enough ? Reply{Proof::given, 0, "these hosts are quorate without the witness"}
-                             : Reply{Proof::refused, 0,
-                                     fmt::format("the witness is required: {}", witness_error_)};
+        return without_witness(question, host);
+    }
+    if (question == question::evict) {
+        const auto its = seen_.present.find(host);
+        return its == seen_.present.end() || !members_.contains(host)
+                   ? Reply{Proof::refused, 0, fmt::format("{} is not active at the witness", host)}
+                   : done({Proof::given, fmt::format("{} has been told to self-fence", host)},
+                          evict(host, its->second.boot));
     }
     if (question == question::contained) {
-        Reply contained = reply(is_contained(plan_.hosts, here, seen_, host));
+        Reply contained = reply(containment(host));
         for (const auto& [id, name] : plan_.names) {
             contained.revision = name == host ? id : contained.revision;
         }
         return contained;
+    }
+    if ((question == question::condemn || question == question::dead) && !seen_.is_dead(host) &&
+        containment(host).proof == Proof::given) {
+        return {Proof::refused, hint::contained,
+                fmt::format("{} is still active in another partition", host)};
+    }
+    if (question == question::condemn && may_rejoin_soon(host)) {
+        return {Proof::not_yet, 0, fmt::format("{} is still active and may rejoin", host)};
     }
     if (question == question::condemn) {
         return done(may_fence(plan_.hosts, here, seen_, host), condemn(seen_, plan_.hosts, host));
@@ -93,6 +137,9 @@ Reply Arbiter::about_member(const std::string& host) const {
     }
     const auto ms =
         std::chrono::duration_cast<Milliseconds>(adapters_.clock.now() - since->second).count();
+    if (flaps_of(host) > 1 && Milliseconds(ms) < flap_damping) {
+        return {Proof::not_yet, ms, fmt::format("the link to {} is flapping", host)};
+    }
     return has_lease() || members_.size() > plan_.hosts.quorum()
                ? Reply{Proof::given, ms, fmt::format("{} is a member", host)}
                : Reply{
@@ -112,23 +159,11 @@ Reply Arbiter::about_other_copy(const std::string& lun) const {
     return {Proof::refused, 0, "no replica is active in another partition"};
 }
 
-void Arbiter::prove_death(const std::string& host) {
-    const auto verdict = [&] {
-        return is_dead_by_time(plan_.hosts, standing(), seen_, host, silence_of(host),
-                               plan_.bounds);
-    };
-    if (host.empty() || seen_.is_dead(host) || verdict().proof != Proof::given) {
-        return;
-    }
-    turn(); // what was true a second ago proves nothing about a host
-    if (const Verdict now = verdict(); witness_error_.empty() && now.proof == Proof::given &&
-                                       commit(record_death(seen_, host, true))) {
-        log::notice("{}", now.reason);
-    }
-}
-
 /// A LUN whose copies have lost each other: whether the one here is written alone.
 Reply Arbiter::about_lun(std::string_view question, const Parted& parted) {
+    if (question != question::go_on) {
+        refresh(); // another host may just have recorded the fencing
+    }
     if (!has_lease() || !witness_error_.empty()) {
         return {Proof::not_yet, 0, fmt::format("the witness is unavailable: {}", witness_error_)};
     }
@@ -143,7 +178,6 @@ Reply Arbiter::about_lun(std::string_view question, const Parted& parted) {
                     ? trust_.refusal()
                     : "the witness is new and does not know whether the other site has newer data"};
     }
-    prove_death(parted.peer);
     const Verdict verdict =
         may_promote(plan_.hosts, standing(), decision_, seen_, parted, plan_.notice);
     if (question == question::seize) {
@@ -152,6 +186,11 @@ Reply Arbiter::about_lun(std::string_view question, const Parted& parted) {
                 ? Verdict{Proof::given, "an operator accepts the loss"}
                 : Verdict{Proof::refused, fmt::format("{} is not confirmed down", parted.peer)},
             seize(seen_, parted.lun, asker(), parted.peer));
+    }
+    if (verdict.proof == Proof::given) {
+        if (const Reply used = about_users(parted.lun); used.proof == Proof::given) {
+            return {Proof::not_yet, used.revision, used.reason};
+        }
     }
     if (question == question::would_promote) {
         return reply(verdict);
@@ -162,14 +201,24 @@ Reply Arbiter::about_lun(std::string_view question, const Parted& parted) {
     return done(verdict, transaction);
 }
 
-Reply Arbiter::about_solo(std::string_view question, const std::string& lun,
-                          std::int64_t revision) {
+Reply Arbiter::about_solo(std::string_view question, const std::string& lun, std::int64_t revision,
+                          bool promoted) {
     const auto solo = seen_.solos.find(lun);
     if (solo == seen_.solos.end()) {
         return {Proof::refused, 0, "no site has unreplicated writes"};
     }
     if (question == question::solo) {
         return {Proof::given, solo->second.revision, solo->second.site};
+    }
+    // A replica can still look connected after the other site has begun to write without it.
+    const auto its = plan_.luns.find(lun);
+    const bool together = its != plan_.luns.end() && without(its->second.copies, members_).empty();
+    if (solo->second.site != plan_.hosts.site_of(plan_.own) && !(promoted && together)) {
+        return {Proof::refused, 0, fmt::format("{} may still be writing", solo->second.site)};
+    }
+    ended_solos_[lun] = {solo->second.site, revision};
+    if (!witness_error_.empty()) {
+        return {Proof::not_yet, 0, fmt::format("the witness is unavailable: {}", witness_error_)};
     }
     return done({Proof::given, "both replicas are in sync again"},
                 end_solo(lun, {solo->second.site, revision}));
@@ -231,7 +280,8 @@ Reply Arbiter::answer(const std::vector<std::string>& words) {
                    : Reply{Proof::given, 0, fmt::format("{}", fmt::join(vm->second, " "))};
     }
     if (const auto looked = look(); !looked) {
-        return {Proof::refused, 0, looked.error().message};
+        const bool objects = question == question::occupied || question == question::elsewhere;
+        return {objects ? Proof::not_yet : Proof::refused, 0, looked.error().message};
     }
     if (question == question::spare) {
         return about_member(name);
@@ -239,17 +289,33 @@ Reply Arbiter::answer(const std::vector<std::string>& words) {
     if (question == question::apart) {
         return about_other_copy(name);
     }
+    if (question == question::occupied) {
+        return about_users(name);
+    }
+    if (question == question::elsewhere) {
+        return about_vm(name);
+    }
+    if (question == question::copies) {
+        return about_host(question, name);
+    }
     for (const std::string_view each : {question::contained, question::condemn, question::off,
-                                        question::confirmed, question::dead, question::copies}) {
+                                        question::confirmed, question::dead, question::evict}) {
         if (question == each) {
             turn(); // what was true a second ago proves nothing about a host
             return about_host(question, name);
         }
     }
+    return about_mirror(words);
+}
+
+Reply Arbiter::about_mirror(const std::vector<std::string>& words) {
+    const std::string question = words.empty() ? "" : words[0];
+    const std::string name = words.size() > 1 ? words[1] : "";
     // A transaction holds only if nothing has changed since SEEN_ was read.
     const auto number = parse_integer(words.empty() ? "" : words.back(), 0, INT64_MAX);
-    if (question == question::end_solo && words.size() == 3 && number) {
-        return about_solo(question, name, *number);
+    const bool promoted = words.size() == 4 && words[2] == question::as_promoted;
+    if (question == question::end_solo && (words.size() == 3 || promoted) && number) {
+        return about_solo(question, name, *number, promoted);
     }
     const auto lun = plan_.luns.find(name);
     const bool parted = question == question::go_on || question == question::promote ||

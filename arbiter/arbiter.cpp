@@ -1,6 +1,7 @@
 #include "arbiter/arbiter.hpp"
 
 #include <twinsite/log/log.hpp>
+#include <twinsite/site/times.hpp>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -17,6 +18,8 @@ constexpr Milliseconds moment{2'000};
 constexpr Milliseconds written_at_least_every{600'000};
 /// Undecided for so long, a vote against is better than none: Corosync then stops waiting.
 constexpr Milliseconds longest_doubt{6'000};
+constexpr Milliseconds stable_after{30'000};
+constexpr Milliseconds actions_begun_after{3'000};
 
 std::string_view word(Vote vote) {
     return vote == Vote::yes  ? "voting for"
@@ -30,6 +33,7 @@ Arbiter::Arbiter(Plan plan, std::string boot, std::filesystem::path record, Adap
     : plan_(std::move(plan))
     , boot_(std::move(boot))
     , adapters_(adapters)
+    , continuity_(record.string() + "-counter", plan_.own, plan_.witness.urls)
     , trust_(std::move(record), adapters_.clock)
     , ring_since_(adapters_.clock.now()) {}
 
@@ -37,7 +41,8 @@ void Arbiter::adopt(const Plan& plan) {
     plan_.luns = plan.luns;
     plan_.vms = plan.vms;
     plan_.stopped = plan.stopped;
-    if (plan.hosts.by_site != plan_.hosts.by_site || plan.witness.urls != plan_.witness.urls) {
+    if (plan.hosts.by_site != plan_.hosts.by_site || plan.witness.urls != plan_.witness.urls ||
+        plan.lease != plan_.lease) {
         log::warning("the hosts or the witness changed in the topology: restart twinsite-arbiter "
                      "on one host at a time while the inter-site link is up");
     }
@@ -47,27 +52,54 @@ Status Arbiter::look() {
     TRY(adapters_.device.look());
     const quorum::Membership& now = adapters_.device.membership();
     was_quorate_ = was_quorate_ || adapters_.device.quorate();
-    if (now.ring == ring_) {
-        return {};
+    if (now.ring != ring_) {
+        Names members;
+        for (const std::uint32_t id : now.nodes) {
+            const auto name = plan_.names.find(id);
+            members.insert(name == plan_.names.end() ? fmt::format("node {}", id) : name->second);
+        }
+        ring_followed_quickly_ =
+            !ring_.empty() && adapters_.clock.now() - ring_since_ < stable_after;
+        ring_ = now.ring;
+        ring_since_ = adapters_.clock.now();
+        note_members(std::move(members));
     }
-    Names members;
-    for (const std::uint32_t id : now.nodes) {
-        const auto name = plan_.names.find(id);
-        members.insert(name == plan_.names.end() ? fmt::format("node {}", id) : name->second);
+    if (adapters_.device.quorate() && quorate_members_ != members_) {
+        for (const std::string& host : without(without(members_, quorate_members_), {plan_.own})) {
+            rejoined_.insert(host);
+            seen_.dead.erase(host);
+        }
+        quorate_members_ = members_;
     }
-    ring_ = now.ring;
-    ring_since_ = adapters_.clock.now();
+    return {};
+}
+
+void Arbiter::note_members(Names members) {
+    for (const std::string& host : without(members_, members)) {
+        const bool again =
+            flaps_.contains(host) && ring_since_ - member_since_[host] < stable_after;
+        flaps_[host] = again ? flaps_of(host) + 1 : 0;
+        member_since_.erase(host);
+        quorate_members_.erase(host);
+    }
     for (const std::string& host : without(plan_.hosts.all(), members)) {
         gone_since_.try_emplace(host, ring_since_);
-        member_since_.erase(host);
     }
-    for (const std::string& host : members) {
+    for (const std::string& host : without(members, members_)) {
         gone_since_.erase(host);
-        member_since_.try_emplace(host, ring_since_);
+        member_since_[host] = last_join_ = ring_since_;
+        ++joins_;
+        if (const auto its = seen_.present.find(host); its != seen_.present.end()) {
+            former_rings_[host] = its->second.ring;
+        }
     }
     members_ = std::move(members);
     log::notice("members: {}", fmt::join(members_, ", "));
-    return {};
+}
+
+int Arbiter::flaps_of(const std::string& host) const {
+    const auto found = flaps_.find(host);
+    return found == flaps_.end() ? 0 : found->second;
 }
 
 Standing Arbiter::standing() const {
@@ -104,7 +136,13 @@ Asker Arbiter::asker() const {
 }
 
 Presence Arbiter::presence() const {
-    return {boot_, ring_, members_, adapters_.device.quorate()};
+    Presence presence{boot_, ring_, members_, adapters_.device.quorate()};
+    const auto age = adapters_.clock.now() - ring_since_;
+    if (!gone_since_.empty() || age < stable_after) {
+        presence.activity = local_activity();
+        presence.activity.settled = presence.activity.known && age >= actions_begun_after;
+    }
+    return presence;
 }
 
 Result<witness::Answer> Arbiter::renew_presence(const Deadline& deadline) {
@@ -140,6 +178,9 @@ void Arbiter::turn() {
                                               deadline);
         }
     }
+    if (answer) {
+        answer = validate(*std::move(answer), deadline);
+    }
     if (!answer) {
         if (witness_error_ != answer.error().message) {
             log::warning("witness request failed: {}", answer.error().message);
@@ -152,27 +193,44 @@ void Arbiter::turn() {
         witness_error_.clear();
     }
     asked_ = sent;
-    take(*answer);
+    take(*std::move(answer));
     if (seen_.memory.empty()) {
         // No earlier witness had this one.
-        const auto mark = fmt::format("{}@{}", boot_, sent.time_since_epoch().count());
-        static_cast<void>(commit(begin_memory(mark)));
+        static_cast<void>(commit(begin_memory(new_mark())));
     }
     decide();
+    update_records();
 }
 
-void Arbiter::take(const witness::Answer& answer) {
+void Arbiter::refresh() {
+    if (witness_error_.empty() && (!read_ || adapters_.clock.now() - *read_ >= Milliseconds(100))) {
+        turn();
+    }
+}
+
+void Arbiter::take(witness::Answer answer) {
     const TimePoint now = adapters_.clock.now();
-    if (read_ && now - *read_ >= plan_.lease) {
+    if (read_ && now - *read_ >= Milliseconds(site::arbiter_lease_ms)) {
         silent_since_.clear(); // in between a host may have come and gone
     }
     read_ = now;
-    seen_ = answer.state;
+    if (answer.state.memory != seen_.memory) {
+        ended_solos_.clear(); // their revisions mean nothing to this witness
+        silent_since_.clear();
+        written_.reset();
+    }
+    seen_ = std::move(answer.state);
+    discount_outdated_records();
     trust_.hear(seen_.memory);
     note_life();
 }
 
 void Arbiter::note_life() {
+    // Hosts that are quorate without the witness begin to self-fence only when they no longer are.
+    if (gone_since_.size() >= plan_.hosts.quorum() &&
+        seen_.unaccounted(plan_.hosts, members_).size() >= plan_.hosts.quorum()) {
+        silent_since_.clear();
+    }
     for (const std::string& host : plan_.hosts.all()) {
         const auto boot = seen_.boots.find(host);
         const std::string start = boot == seen_.boots.end() ? "" : boot->second;
@@ -206,7 +264,11 @@ bool Arbiter::commit(const Transaction& transaction) {
         adapters_.witness.commit(transaction, Deadline::after(adapters_.clock, one_turn));
     if (!answer) {
         log::warning("witness request failed: {}", answer.error().message);
+        retry_updates_at_ = adapters_.clock.now() + moment;
         return false;
+    }
+    if (continuity_.is_rolled_back(answer->state)) {
+        return false; // the next turn resets the witness
     }
     take(*answer);
     return answer->done;

@@ -2,6 +2,7 @@
 // it does about it. The rules are in lib/arbiter.
 #pragma once
 
+#include "arbiter/continuity.hpp"
 #include "arbiter/plan.hpp"
 #include "arbiter/trust.hpp"
 
@@ -11,6 +12,7 @@
 #include <twinsite/witness/witness.hpp>
 
 #include <filesystem>
+#include <functional>
 #include <map>
 #include <optional>
 #include <string>
@@ -25,6 +27,7 @@ public:
         quorum::Device& device;
         witness::Witness& witness;
         Clock& clock;
+        std::function<Activity()> activity{}; ///< of this host; unknown without it
     };
 
     /// BOOT tells this start of the host from all others. RECORD outlasts it.
@@ -48,6 +51,10 @@ public:
     /// Other hosts take this one for dead, or want it dead: it has to end itself at once.
     [[nodiscard]] bool is_condemned() const { return condemned_; }
 
+    /// Pacemaker has stopped cleanly. If nothing is active here, the other hosts need not wait to
+    /// count this one as down. No turn() may follow.
+    void depart();
+
     /// To a question of client.hpp.
     Reply answer(const std::vector<std::string>& words);
 
@@ -59,7 +66,10 @@ private:
     Presence presence() const;
     /// Tells the witness that this host is there; not done where it was fenced.
     Result<witness::Answer> renew_presence(const Deadline& deadline);
-    void take(const witness::Answer& answer);
+    void note_members(Names members);
+    /// Takes a turn, unless the witness has only just been read or is not answering.
+    void refresh();
+    void take(witness::Answer answer);
     void note_life();
     void decide();
     bool commit(const Transaction& transaction);
@@ -68,17 +78,37 @@ private:
 
     Reply about_host(std::string_view question, const std::string& host);
     [[nodiscard]] Reply about_member(const std::string& host) const;
-    /// Pacemaker may have fenced HOST while the witness was away, and does not do it again.
-    void prove_death(const std::string& host);
+    [[nodiscard]] Reply without_witness(std::string_view question, const std::string& host) const;
+    [[nodiscard]] Verdict containment(const std::string& host) const;
+    [[nodiscard]] bool may_rejoin_soon(const std::string& host) const;
+    [[nodiscard]] int flaps_of(const std::string& host) const;
+    Reply about_mirror(const std::vector<std::string>& words);
     [[nodiscard]] Reply about_other_copy(const std::string& lun) const;
     Reply about_lun(std::string_view question, const Parted& parted);
-    Reply about_solo(std::string_view question, const std::string& lun, std::int64_t revision);
+    Reply about_solo(std::string_view question, const std::string& lun, std::int64_t revision,
+                     bool promoted = false);
     [[nodiscard]] std::string copies_beside(const std::string& host) const;
     [[nodiscard]] std::string state_text() const;
+
+    // records.cpp
+    [[nodiscard]] std::string new_mark() const;
+    /// Rejects or resets a witness that is not the one this host knows.
+    Result<witness::Answer> validate(witness::Answer answer, const Deadline& deadline);
+    void discount_outdated_records();
+    void record_absent_hosts();
+    void update_records();
+    [[nodiscard]] Activity local_activity() const;
+
+    // occupancy.cpp
+    /// Empty without a lease.
+    [[nodiscard]] const WitnessState& current_state() const;
+    [[nodiscard]] Reply about_users(const std::string& lun) const;
+    Reply about_vm(const std::string& vm);
 
     Plan plan_;
     std::string boot_;
     Adapters adapters_;
+    Continuity continuity_;
     Trust trust_;
     // Corosync
     std::string ring_;
@@ -87,7 +117,18 @@ private:
     bool was_quorate_ = false;
     std::map<std::string, TimePoint> gone_since_;
     std::map<std::string, TimePoint> member_since_;
+    /// By host that has ever left: how many times in a row it left soon after rejoining.
+    std::map<std::string, int> flaps_;
+    bool ring_followed_quickly_ = false;
+    TimePoint last_join_{};
+    std::int64_t joins_ = 0;
+    Names quorate_members_;
     // The witness
+    Names rejoined_; ///< a record of their death is outdated
+    std::map<std::string, TimePoint> dead_member_since_;
+    std::map<std::string, std::string> former_rings_; ///< the ring a host left to join this one
+    std::map<std::string, Solo> ended_solos_; ///< by LUN, until the witness has deleted them
+    TimePoint retry_updates_at_{};
     WitnessState seen_;
     std::optional<Presence> written_{}; ///< by this process, with its lease
     TimePoint written_at_{};

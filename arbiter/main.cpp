@@ -3,6 +3,8 @@
 #include "arbiter/last_vote.hpp"
 #include "arbiter/server.hpp"
 
+#include <twinsite/arbiter/local_activity.hpp>
+#include <twinsite/arbiter/self_fencing.hpp>
 #include <twinsite/base/file.hpp>
 #include <twinsite/base/text.hpp>
 #include <twinsite/config/topology_file.hpp>
@@ -17,6 +19,7 @@
 
 #include <algorithm>
 #include <array>
+#include <csignal>
 #include <cstdlib>
 #include <exception>
 #include <filesystem>
@@ -85,6 +88,22 @@ private:
     }
 };
 
+/// SIGTERM is blocked from the first call on.
+bool is_asked_to_stop() {
+    sigset_t signals{};
+    ::sigemptyset(&signals);
+    ::sigaddset(&signals, SIGTERM);
+    ::pthread_sigmask(SIG_BLOCK, &signals, nullptr);
+    const timespec at_once{};
+    return ::sigtimedwait(&signals, nullptr, &at_once) == SIGTERM;
+}
+
+/// False during a restart of the arbiter alone, and after a crash of Pacemaker.
+bool pacemaker_has_stopped(const Clock& clock) {
+    const auto watchdog = read_watchdog_state();
+    return watchdog && watchdog->is_current(clock.now()) && !watchdog->last_quorum;
+}
+
 Status serve(const Plan& plan, const std::string& file, quorum::Device& device,
              const LastVote& last_vote) {
     PlanFile plan_file(file);
@@ -93,11 +112,12 @@ Status serve(const Plan& plan, const std::string& file, quorum::Device& device,
     const auto witness = TRY(witness::open(plan.witness, clock));
     const Server server = TRY(Server::listen(socket_file));
     TRY(make_state_folder("/var/lib/twinsite"));
-    Arbiter arbiter(plan, boot, "/var/lib/twinsite/witness", {device, *witness, clock});
+    Arbiter arbiter(plan, boot, "/var/lib/twinsite/witness",
+                    {device, *witness, clock, [] { return LocalActivity().read(); }});
     TRY(arbiter.look());
     bool attached = false;
     const Deadline settled_by = Deadline::after(clock, longest_start);
-    for (TimePoint next_turn = clock.now();;) {
+    for (TimePoint next_turn = clock.now(); !is_asked_to_stop();) {
         std::array<pollfd, 2> waits{
             {{device.descriptor(), POLLIN, 0}, {server.descriptor(), POLLIN, 0}}};
         const auto left = std::chrono::ceil<Milliseconds>(next_turn - clock.now()).count();
@@ -134,6 +154,10 @@ Status serve(const Plan& plan, const std::string& file, quorum::Device& device,
         // Pacemaker waits for READY: without its device a host has no quorum in a cut.
         process::tell_systemd(attached ? "READY=1\nWATCHDOG=1" : "EXTEND_TIMEOUT_USEC=8000000");
     }
+    if (pacemaker_has_stopped(clock)) {
+        arbiter.depart();
+    }
+    return {};
 }
 
 int failure(const Error& error, int code = EXIT_FAILURE) {
@@ -160,7 +184,8 @@ int run(const std::string& file) {
     if (!plan) {
         return failure(plan.error(), 78); // EX_CONFIG: starting it again does not help
     }
-    return failure(device ? serve(*plan, file, **device, last_vote).error() : device.error());
+    const Status served = device ? serve(*plan, file, **device, last_vote) : fail(device.error());
+    return served ? EXIT_SUCCESS : failure(served.error());
 }
 
 } // namespace

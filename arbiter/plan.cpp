@@ -30,12 +30,13 @@ Result<Plan> plan_of(const site::Topology& topology, const std::string& own) {
               .bounds = {.gone = Milliseconds(times.gone_dead_ms()),
                          .no_life = Milliseconds(times.silent_dead_ms())},
               .notice = Milliseconds(times.noticed_ms()),
-              .lease = Milliseconds(site::arbiter_lease_ms),
+              .lease = std::chrono::seconds(topology.arbitration.lease_s),
               .witness = {.urls = topology.arbitration.urls,
                           .cluster = topology.cluster,
                           .ca_file = topology.arbitration.ca_file,
                           .certificate_file = topology.arbitration.certificate_file,
-                          .key_file = topology.arbitration.key_file}};
+                          .key_file = topology.arbitration.key_file,
+                          .client = own}};
     for (const site::Node& node : topology.nodes) {
         plan.hosts.by_site[node.site].insert(node.name);
         plan.names[node.id] = node.name;

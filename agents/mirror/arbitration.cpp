@@ -2,6 +2,7 @@
 
 #include "agents/mirror/promotion_ban.hpp"
 
+#include <twinsite/arbiter/local_activity.hpp>
 #include <twinsite/log/log.hpp>
 #include <twinsite/mirror/contact.hpp>
 
@@ -31,9 +32,24 @@ arbiter::Verdict Arbitration::is_apart(const Deadline& deadline) const {
     return verdict_on({std::string(question::apart), lun_}, deadline);
 }
 
+arbiter::Verdict Arbitration::is_occupied(const Deadline& deadline) const {
+    return verdict_on({std::string(question::occupied), lun_}, deadline);
+}
+
+Status Arbitration::report_role(Role role) const {
+    return in_charge()
+               ? arbiter::LocalActivity(folders_.arbiter).mark_lun(lun_, role != Role::secondary)
+               : Status();
+}
+
 arbiter::Verdict Arbitration::verdict_on(const std::vector<std::string>& words,
                                          const Deadline& deadline) const {
-    const auto reply = arbiter::ask(words, clock_, deadline, folders_.arbiter);
+    // The hosts of a site are fenced moments apart, and the next monitor is many seconds away.
+    Result<arbiter::Reply> reply = arbiter::Reply{};
+    poll_until(clock_, deadline.within(clock_, Milliseconds(3'000)), Milliseconds(200), [&] {
+        reply = arbiter::ask(words, clock_, deadline, folders_.arbiter);
+        return !reply || reply->revision != arbiter::hint::being_fenced;
+    });
     return reply ? arbiter::Verdict{reply->proof, reply->reason}
                  : arbiter::Verdict{arbiter::Proof::not_yet, reply.error().message};
 }
@@ -50,9 +66,14 @@ void Arbitration::end_solo(LocalReplica& mirror, const Deadline& deadline) const
     if (!seen || !is_whole(*seen)) {
         return;
     }
-    const auto ended =
-        arbiter::ask({std::string(question::end_solo), lun_, std::to_string(solo->revision)},
-                     clock_, deadline, folders_.arbiter);
+    std::vector<std::string> words{std::string(question::end_solo), lun_,
+                                   std::to_string(solo->revision)};
+    auto ended = arbiter::ask(words, clock_, deadline, folders_.arbiter);
+    // The record of the other site. An older arbiter knows only the first form.
+    if (ended && ended->proof == arbiter::Proof::refused && seen->role == Role::primary) {
+        words.emplace(words.end() - 1, question::as_promoted);
+        ended = arbiter::ask(words, clock_, deadline, folders_.arbiter);
+    }
     if (ended && ended->proof == arbiter::Proof::given) {
         log::notice("{} is in sync: the witness no longer blocks the other site", lun_);
     }

@@ -27,6 +27,10 @@ public:
     [[nodiscard]] arbiter::Verdict ask(std::string_view question, const Deadline& deadline) const;
     /// Given when the other copy's host lives in another part of the cluster.
     [[nodiscard]] arbiter::Verdict is_apart(const Deadline& deadline) const;
+    /// Refused when neither the LUN nor any of its VMs can be active in another partition.
+    [[nodiscard]] arbiter::Verdict is_occupied(const Deadline& deadline) const;
+    /// Lets the arbiter report whether the LUN is served here.
+    Status report_role(Role role) const;
     /// Both copies are the same again: neither is written alone any more.
     void end_solo(LocalReplica& mirror, const Deadline& deadline) const;
 

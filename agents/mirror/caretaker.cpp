@@ -199,6 +199,7 @@ std::vector<std::string> LocalCaretaker::look_after(const Observation& seen, con
     if (in_touch(seen)) {
         split_watch_.withdraw(deadline);
     }
+    static_cast<void>(arbitration_.report_role(seen.role));
     if (is_whole(seen) && arbitration_.in_charge()) {
         arbitration_.end_solo(mirror_, deadline.within(clock_, timeout));
     } else if (seen.role == Role::primary && !in_touch(seen) && seen.suspended.empty() &&
@@ -336,6 +337,12 @@ std::string LocalCaretaker::held_back(const Observation& seen, const Deadline& d
         if (apart.proof == arbiter::Proof::given) {
             return fmt::format("not promoted: {} and holds the promoted role", apart.reason);
         }
+    } else if (in_touch(seen) && seen.role != Role::primary && arbitration_.in_charge()) {
+        // DRBD promotes a connected replica without calling the fence handler.
+        const auto occupied = arbitration_.is_occupied(deadline.within(clock_, timeout));
+        if (occupied.proof != arbiter::Proof::refused) {
+            return "not promoted: " + occupied.reason;
+        }
     }
     // A peer that has lost its disk is connected, and yet cannot send what this copy lacks.
     const bool may_be_behind = memory ? memory->peer_is_ahead : is_newer_format(memory.error());
@@ -400,6 +407,7 @@ std::string LocalCaretaker::missing_since_contact(const Observation& seen) const
 
 Status LocalCaretaker::prepare_promotion(const Observation& seen, bool forced,
                                          const Deadline& deadline) {
+    TRY(arbitration_.report_role(Role::primary));
     if (!has_several_peers(seen)) {
         return {};
     }
@@ -415,6 +423,7 @@ Status LocalCaretaker::prepare_promotion(const Observation& seen, bool forced,
 }
 
 void LocalCaretaker::withdraw(const Deadline& deadline) {
+    static_cast<void>(arbitration_.report_role(Role::secondary));
     split_watch_.withdraw(deadline);
     for (const char* fact : {"behind", "pool", "verified", "version"}) {
         facts_.withdraw(fact, deadline);
@@ -442,6 +451,14 @@ bool LocalCaretaker::must_be_told_anew(const std::string& reason) {
 
 void LocalCaretaker::note_role(Role role, const Deadline& deadline) {
     remember([&](Memory& memory) { memory.roles.push_back({now_(), role}); }, deadline);
+    static_cast<void>(arbitration_.report_role(role));
+    if (role == Role::secondary && arbitration_.in_charge()) {
+        // A record that outlives the promoted role would suspend the peer's I/O in a partition.
+        const auto soon = deadline.within(clock_, timeout);
+        if (const auto seen = mirror_.observe(soon); seen && is_whole(*seen)) {
+            arbitration_.end_solo(mirror_, soon);
+        }
+    }
 }
 
 std::string LocalCaretaker::take_refusal() {

@@ -1,6 +1,7 @@
 #include "agents/mirror/verify_plan.hpp"
 
 #include <twinsite/base/text.hpp>
+#include <twinsite/base/value_rules.hpp>
 
 #include <fmt/format.h>
 
@@ -19,18 +20,6 @@ bool any_volume(const Observation& seen, Replication state) {
     });
 }
 
-Result<int> minute_of(std::string_view text) {
-    const auto words = split(text, ":");
-    const auto hour = words.size() == 2 ? parse_integer(words[0], 0, 23)
-                                        : fail(ErrorKind::invalid_config, "invalid time of day");
-    const auto minute = words.size() == 2 ? parse_integer(words[1], 0, 59) : hour;
-    if (!hour || !minute) {
-        return fail(ErrorKind::invalid_config,
-                    fmt::format("\"{}\" is not a time of day", printable(text)));
-    }
-    return static_cast<int>(*hour * 60 + *minute);
-}
-
 } // namespace
 
 bool DayWindow::holds(int minute) const {
@@ -44,15 +33,13 @@ Result<DayWindow> parse_window(std::string_view text) {
     if (text.empty()) {
         return DayWindow{};
     }
-    const auto words = split(text, "-");
-    const auto begin = words.size() == 2 ? minute_of(words[0]) : minute_of(text);
-    const auto end = words.size() == 2 ? minute_of(words[1]) : begin;
-    if (!begin || !end || words.size() != 2) {
+    const auto window = value_rules::time_window(text);
+    if (!window) {
         return fail(ErrorKind::invalid_config,
                     fmt::format("verify_window must be a range such as 22:00-05:00, not \"{}\"",
                                 printable(text)));
     }
-    return DayWindow{*begin, *end};
+    return DayWindow{window->begin, window->end};
 }
 
 void update_finding(Memory& memory, LinkHistory::Copies copies, std::uint64_t out_of_sync_kib) {

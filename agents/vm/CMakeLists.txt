@@ -6,7 +6,7 @@ twinsite_library(
           stop_ladder.cpp storage_watch.cpp vm_agent.cpp
   LINK twinsite_ocf twinsite_grant twinsite_hypervisor twinsite_log twinsite_process twinsite_xml)
 twinsite_program(vm_agent_proper OUTPUT vm-agent DESTINATION ${CMAKE_INSTALL_LIBEXECDIR}/twinsite SOURCES main.cpp
-                 LINK twinsite_vm_agent twinsite_guard)
+                 LINK twinsite_arbiter twinsite_vm_agent twinsite_guard)
 twinsite_program(agent_vm OUTPUT vm DESTINATION ${TWINSITE_AGENT_DIR} SOURCES front.cpp LINK twinsite_vm_agent)
 target_compile_definitions(agent_vm PRIVATE TWINSITE_VM_AGENT="${CMAKE_INSTALL_FULL_LIBEXECDIR}/twinsite/vm-agent")
 add_dependencies(agent_vm vm_agent_proper)

@@ -1,4 +1,5 @@
 // ocf:twinsite:vm
+#include "agents/vm/arbitration.hpp"
 #include "agents/vm/own_attributes.hpp"
 #include "agents/vm/settings.hpp"
 #include "agents/vm/vm_agent.hpp"
@@ -70,11 +71,16 @@ ocf::Outcome perform(const ocf::Request& given) {
     return ocf::Outcome::of(ocf::ExitCode::unimplemented);
 }
 
+ocf::Outcome perform_arbitrated(const ocf::Request& request) {
+    return vm::with_arbitration(request, [&] { return perform(request); });
+}
+
 } // namespace
 
 int main(int argc, char** argv) {
     const int code = ocf::run(vm::description(), argc, argv, [](const ocf::Request& request) {
-        return ocf::ActionTable{{request.action, [&request] { return perform(request); }}};
+        return ocf::ActionTable{
+            {request.action, [&request] { return perform_arbitrated(request); }}};
     });
     // A call that hangs in libvirt may be left behind on its thread: nothing is torn down under it.
     std::fflush(nullptr);

@@ -103,7 +103,8 @@ Result<std::vector<HeldVm>> held_vms(std::string_view constraints) {
     for (const xml::Element& location : root.children("rsc_location")) {
         const std::string id = location.attribute("id");
         if (id.starts_with(held) && id.substr(held.size()).starts_with(site::vm_id(""))) {
-            vms.push_back({id, location.child("rule").child("expression").attribute("value")});
+            vms.push_back({id, location.child("rule").child("expression").attribute("value"),
+                           id.substr(held.size() + site::vm_id("").size())});
         }
     }
     return vms;

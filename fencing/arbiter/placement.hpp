@@ -41,6 +41,7 @@ private:
 struct HeldVm {
     std::string constraint; ///< its id
     std::string host;
+    std::string vm{};
 };
 
 /// For cibadmin --create.

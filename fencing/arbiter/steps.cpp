@@ -38,7 +38,34 @@ Status Steps::wait_for(const std::function<Result<Verdict>()>& ask) {
 
 Result<Verdict> Steps::ask(std::string_view question, const std::string& host) {
     const auto reply = TRY(ask_({std::string(question), host}));
+    if (reply.proof == Proof::refused && reply.revision == arbiter::hint::contained) {
+        return Verdict{Proof::refused, reply.reason}; // Pacemaker starts over at the first level
+    }
     return Verdict{reply.proof == Proof::given ? Proof::given : Proof::not_yet, reply.reason};
+}
+
+/// knet needs several replies to its pings before it declares a link up, so the first one gives
+/// the earliest warning.
+bool Steps::answers_pings(std::int64_t node_id) {
+    constexpr Milliseconds quiet_period{600};
+    const auto stats = runner_
+                           .run_ok({{"corosync-cmapctl", "-m", "stats",
+                                     fmt::format("stats.knet.node{}.", node_id)},
+                                    {},
+                                    {}},
+                                   deadline_)
+                           .value_or("");
+    std::string pongs;
+    for (const std::string_view line : lines(stats)) {
+        if (line.find(".rx_pong_packets ") != std::string_view::npos) {
+            pongs += line;
+        }
+    }
+    if (pongs != pongs_) {
+        pongs_ = pongs;
+        pongs_changed_ = clock_.now();
+    }
+    return !pongs_.empty() && clock_.now() - pongs_changed_ < quiet_period;
 }
 
 /// Corosync's links know that a cut is over some tenths of a second before its membership does. A
@@ -47,8 +74,9 @@ Result<Verdict> Steps::is_beyond_a_cut(const std::string& host) {
     const auto reply = TRY(ask_({std::string(question::contained), host}));
     if (reply.proof == Proof::given) {
         const auto links = runner_.run_ok({{"corosync-cfgtool", "-n"}, {}, {}}, deadline_);
-        if (links &&
-            links->find(fmt::format("nodeid: {} reachable", reply.revision)) != std::string::npos) {
+        if ((links && links->find(fmt::format("nodeid: {} reachable", reply.revision)) !=
+                          std::string::npos) ||
+            answers_pings(reply.revision)) {
             return Verdict{Proof::not_yet, fmt::format("the link to {} is up again", host)};
         }
     }
@@ -72,12 +100,27 @@ Result<Verdict> Steps::allowed(const std::string& host) {
     return arbiter::may_fence_member(host, member_for, now.is_online_and_unclean(host));
 }
 
-/// While it waits, its device does nothing else, and Pacemaker may wait for that.
+/// Pacemaker may be waiting for this level, so it fails at once for a member. One that is unclean
+/// and could not be powered off is told to self-fence; the next attempt then finds it absent.
 Result<Verdict> Steps::dead(const std::string& host) {
     const auto member = TRY(ask_({std::string(question::spare), host}));
-    return member.proof == Proof::refused
-               ? ask(question::dead, host)
-               : Verdict{Proof::refused, fmt::format("{} is a member of this cluster", host)};
+    if (member.proof == Proof::refused) {
+        const Verdict verdict = TRY(ask(question::dead, host));
+        // Otherwise, a host without power fencing would be active again after each reboot.
+        if (verdict.proof == Proof::not_yet && !condemned_) {
+            condemned_ = TRY(ask(question::condemn, host)).proof == Proof::given;
+        }
+        return verdict;
+    }
+    if (member.proof == Proof::given &&
+        arbiter::may_fence_member(host, Milliseconds(member.revision), true).proof ==
+            Proof::given) {
+        if (const Placement now = TRY(placement()); now.is_online_and_unclean(host)) {
+            const Verdict evicted = TRY(ask(question::evict, host));
+            return Verdict{Proof::refused, evicted.reason};
+        }
+    }
+    return Verdict{Proof::refused, fmt::format("{} is a member of this cluster", host)};
 }
 
 Result<Placement> Steps::placement() {
@@ -163,7 +206,9 @@ Status Steps::release_vms(const arbiter::Reply& state) {
     for (const HeldVm& held : TRY(held_vms(constraints))) {
         const nlohmann::json::json_pointer member("/hosts/" + held.host + "/member");
         const bool is_back = said.contains(member) && said[member] == true;
-        if (age >= (is_back ? joined_for_certain : stopped)) {
+        const auto active = TRY(ask_({std::string(question::elsewhere), held.vm}));
+        if (is_back ? age >= joined_for_certain
+                    : age >= stopped && active.proof == Proof::refused) {
             TRY(runner_.run_ok({{"cibadmin", "--delete", "--scope=constraints", "--xml-pipe"},
                                 fmt::format(R"(<rsc_location id="{}"/>)", held.constraint),
                                 {}},

@@ -38,6 +38,7 @@ private:
     Status wait_for(const std::function<Result<arbiter::Verdict>()>& ask);
     /// What is refused now may be given later.
     Result<arbiter::Verdict> ask(std::string_view question, const std::string& host);
+    bool answers_pings(std::int64_t node_id);
     Result<arbiter::Verdict> is_beyond_a_cut(const std::string& host);
     Result<arbiter::Verdict> allowed(const std::string& host);
     Result<arbiter::Verdict> dead(const std::string& host);
@@ -54,6 +55,9 @@ private:
     process::CommandRunner& runner_;
     Clock& clock_;
     Deadline deadline_;
+    bool condemned_ = false;
+    std::string pongs_; ///< knet's counters for the target
+    TimePoint pongs_changed_{};
 };
 
 /// STATE is the arbiter's reply to question::state.

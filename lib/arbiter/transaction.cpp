@@ -28,6 +28,41 @@ Condition stands(std::string key, const std::string& value) {
     return value.empty() ? absent(std::move(key)) : Condition{std::move(key), 0, value};
 }
 
+/// Unlike stands(), tells an empty value from a missing key.
+Condition unchanged(std::string_view kind,
+                    const std::map<std::string, std::string, std::less<>>& seen,
+                    const std::string& host) {
+    return seen.contains(host) ? Condition{key(kind, host), 0, value_in(seen, host)}
+                               : absent(key(kind, host));
+}
+
+/// With this prefix on both keys, every release reads a host as dead, but the record matches no
+/// real boot (must_end).
+constexpr std::string_view absent_prefix = "absent:";
+
+std::string last_boot(const WitnessState& seen, const std::string& host) {
+    const std::string boot = value_in(seen.boots, host);
+    return boot.starts_with(absent_prefix) ? boot.substr(absent_prefix.size()) : boot;
+}
+
+void add_absence(Transaction& transaction, const std::string& host, const std::string& boot) {
+    for (const char* kind : {"boot", "dead"}) {
+        transaction.then.push_back({key(kind, host), std::string(absent_prefix) + boot});
+    }
+}
+
+Change activity_of(const std::string& host, const Presence& presence) {
+    if (!presence.activity.known) {
+        return {key("active", host)};
+    }
+    const json report{{"boot", presence.boot},
+                      {"ring", presence.ring},
+                      {"settled", presence.activity.settled},
+                      {"vms", presence.activity.vms},
+                      {"luns", presence.activity.luns}};
+    return {key("active", host), report.dump(-1, ' ', false, json::error_handler_t::replace), true};
+}
+
 std::string text_of(const Presence& presence) {
     return json{{"boot", presence.boot},
                 {"ring", presence.ring},
@@ -37,7 +72,9 @@ std::string text_of(const Presence& presence) {
 }
 
 std::vector<Change> signs_of(const std::string& host, const Presence& presence) {
-    return {{key("present", host), text_of(presence), true}, {key("boot", host), presence.boot}};
+    return {{key("present", host), text_of(presence), true},
+            {key("boot", host), presence.boot},
+            activity_of(host, presence)};
 }
 
 /// The asker is alive, wanted by its site, and may have the LUN.
@@ -87,9 +124,9 @@ bool must_end(const WitnessState& seen, const std::string& host, const std::stri
 
 Transaction return_to_life(const WitnessState& seen, const std::string& host,
                            const Presence& presence) {
-    Transaction transaction{{stands(key("condemned", host), value_in(seen.condemned, host)),
-                             stands(key("dead", host), value_in(seen.dead, host))},
-                            signs_of(host, presence)};
+    Transaction transaction{
+        {unchanged("condemned", seen.condemned, host), unchanged("dead", seen.dead, host)},
+        signs_of(host, presence)};
     transaction.then.push_back({key("condemned", host)});
     transaction.then.push_back({key("dead", host)});
     return transaction;
@@ -126,7 +163,7 @@ Transaction condemn(const WitnessState& seen, const Hosts& hosts, const std::str
     const std::string site = hosts.site_of(target);
     const Lead lead = seen.lead(hosts, site);
     Transaction transaction{{{key("lead", site), lead.revision}},
-                            {{key("condemned", target), value_in(seen.boots, target)}}};
+                            {{key("condemned", target), last_boot(seen, target)}}};
     if (lead.hosts.contains(target)) {
         transaction.when.push_back(absent(key("present", target)));
     }
@@ -138,6 +175,53 @@ Transaction record_death(const WitnessState& seen, const std::string& target, bo
     Transaction transaction{{stands(key("boot", target), boot)}, {{key("dead", target), boot}}};
     if (by_time) {
         transaction.when.push_back(absent(key("present", target)));
+    }
+    return transaction;
+}
+
+Transaction record_absence(const WitnessState& seen, const Names& hosts) {
+    Transaction transaction;
+    for (const std::string& host : hosts) {
+        transaction.when.push_back(unchanged("boot", seen.boots, host));
+        transaction.when.push_back(absent(key("present", host)));
+        add_absence(transaction, host, last_boot(seen, host));
+    }
+    return transaction;
+}
+
+Transaction record_departure(const std::string& host, const std::string& boot) {
+    Transaction transaction{{stands(key("boot", host), boot)},
+                            {{key("present", host)}, {key("active", host)}}};
+    add_absence(transaction, host, boot);
+    return transaction;
+}
+
+Transaction revoke_deaths(const Names& hosts) {
+    Transaction transaction;
+    for (const std::string& host : hosts) {
+        transaction.then.push_back({key("dead", host)});
+    }
+    return transaction;
+}
+
+Transaction evict(const std::string& target, const std::string& boot) {
+    return {{stands(key("boot", target), boot)}, {{key("condemned", target), boot}}};
+}
+
+Transaction set_counter(const WitnessState& seen, const std::string& host, std::int64_t value) {
+    Transaction transaction{{stands(key("memory", "mark"), seen.memory)},
+                            {{key("counter", host), std::to_string(value)}}};
+    if (const auto old = seen.counters.find(host); old != seen.counters.end() && old->second > 0) {
+        transaction.when.push_back(stands(key("counter", host), std::to_string(old->second)));
+    }
+    return transaction;
+}
+
+Transaction forget(const WitnessState& seen, const std::string& mark) {
+    Transaction transaction{{stands(key("memory", "mark"), seen.memory)},
+                            {{key("memory", "mark"), mark}}};
+    for (const char* kind : {"active", "condemned", "counter", "dead", "lead", "solo"}) {
+        transaction.then.push_back({.key = key(kind, ""), .prefix = true});
     }
     return transaction;
 }

@@ -1,4 +1,6 @@
 #include <twinsite/arbiter/witness_state.hpp>
+#include <twinsite/base/input_text.hpp>
+#include <twinsite/base/text.hpp>
 
 #include <algorithm>
 #include <iterator>
@@ -43,6 +45,21 @@ std::optional<Presence> read_presence(const json& object) {
                     .quorate = object.value("quorate", json()) == json(true)};
 }
 
+/// A separate key, because a presence is limited to longest_value.
+void read_activity(Presence& presence, const std::string& text) {
+    const json report = check_json_nesting(text) ? json::parse(text, nullptr, false) : json();
+    if (!report.is_object() || text_in(report, "ring") != presence.ring ||
+        text_in(report, "boot") != presence.boot) {
+        return;
+    }
+    auto vms = names_in(report.value("vms", json()));
+    auto luns = names_in(report.value("luns", json()));
+    if (vms && luns) {
+        presence.activity = {true, report.value("settled", json()) == json(true), std::move(*vms),
+                             std::move(*luns)};
+    }
+}
+
 void take(WitnessState& state, std::string_view kind, std::string name, const Entry& entry) {
     if (kind == "solo") {
         state.solos[std::move(name)] = {entry.value, entry.revision};
@@ -54,7 +71,9 @@ void take(WitnessState& state, std::string_view kind, std::string name, const En
         state.memory = entry.value;
     } else if (kind == "dead") {
         state.dead[std::move(name)] = entry.value;
-    } else if (kind == "present" || kind == "lead") {
+    } else if (kind == "counter") {
+        state.counters[std::move(name)] = parse_integer(entry.value, 0, INT64_MAX / 2).value_or(0);
+    } else if ((kind == "present" || kind == "lead") && check_json_nesting(entry.value)) {
         const json value = json::parse(entry.value, nullptr, false);
         if (value.is_discarded()) {
             return;
@@ -153,6 +172,15 @@ WitnessState read_entries(const std::vector<Entry>& entries) {
             entry.value.size() <= longest_value) {
             take(state, std::string_view(entry.key).substr(0, slash), entry.key.substr(slash + 1),
                  entry);
+        }
+    }
+    constexpr std::string_view activity = "active/";
+    for (const Entry& entry : entries) {
+        if (entry.key.starts_with(activity)) {
+            const auto host = state.present.find(entry.key.substr(activity.size()));
+            if (host != state.present.end()) {
+                read_activity(host->second, entry.value);
+            }
         }
     }
     return state;

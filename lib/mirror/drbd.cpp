@@ -2,6 +2,7 @@
 
 #include <twinsite/base/file.hpp>
 #include <twinsite/base/text.hpp>
+#include <twinsite/base/value_rules.hpp>
 #include <twinsite/mirror/drbd.hpp>
 #include <twinsite/mirror/generation.hpp>
 
@@ -120,16 +121,7 @@ std::string what_went_wrong(const process::Output& output) {
 }
 
 Status check_resource_name(std::string_view name) {
-    const auto allowed = [](char c) {
-        return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') ||
-               c == '_' || c == '-' || c == '.';
-    };
-    if (name.empty() || name.size() > 63 || name.front() == '-' || name.front() == '.' ||
-        name == "all" || !std::all_of(name.begin(), name.end(), allowed)) {
-        return fail(ErrorKind::invalid_config,
-                    fmt::format("\"{}\" is not a valid DRBD resource name", printable(name)));
-    }
-    return {};
+    return value_rules::drbd_resource_name(name);
 }
 
 Drbd::Drbd(std::string resource, process::CommandRunner& runner)

@@ -173,4 +173,41 @@ Result<std::unique_ptr<Device>> open_device() {
     return device;
 }
 
+struct QuorumProbe::Connection {
+    using Finalize = decltype(&::votequorum_finalize);
+
+    Connection(Finalize function, votequorum_handle_t opened)
+        : finalize(function)
+        , handle(opened) {}
+    Connection(const Connection&) = delete;
+    Connection& operator=(const Connection&) = delete;
+    ~Connection() { finalize(handle); }
+
+    Finalize finalize;
+    votequorum_handle_t handle;
+};
+
+Result<bool> QuorumProbe::is_quorate() {
+    static const std::optional<VotingLibrary> library = VotingLibrary::load();
+    if (!library) {
+        return fail(ErrorKind::not_installed, "Corosync's libvotequorum is not installed");
+    }
+    if (!connection_) {
+        votequorum_handle_t handle = 0;
+        if (const cs_error_t code = library->initialize(&handle, nullptr); code != CS_OK) {
+            return refused("is not responding", code);
+        }
+        connection_ = std::make_shared<Connection>(library->finalize, handle);
+    }
+    votequorum_info info{};
+    const cs_error_t code = library->getinfo(connection_->handle, VOTEQUORUM_QDEVICE_NODEID, &info);
+    if (code == CS_OK) {
+        return (info.flags & VOTEQUORUM_INFO_QUORATE) != 0;
+    }
+    if (code != CS_ERR_TRY_AGAIN) {
+        connection_.reset();
+    }
+    return refused("is not responding", code);
+}
+
 } // namespace twinsite::quorum

@@ -1,2 +1,2 @@
-twinsite_library(witness SOURCES etcd.cpp messages.cpp
+twinsite_library(witness SOURCES endpoints.cpp etcd.cpp messages.cpp
                  LINK twinsite_arbiter twinsite_http PRIVATE nlohmann_json::nlohmann_json)

@@ -1,6 +1,7 @@
 #include "lib/witness/messages.hpp"
 
 #include <twinsite/base/format_version.hpp>
+#include <twinsite/base/input_text.hpp>
 #include <twinsite/base/text.hpp>
 
 #include <algorithm>
@@ -45,10 +46,14 @@ json compare(const arbiter::Condition& condition, const std::string& key) {
             {"mod_revision", std::to_string(condition.revision)}};
 }
 
-json everything_below(std::string_view prefix) {
+json parse_response(std::string_view body) {
+    return check_json_nesting(body) ? json::parse(body, nullptr, false) : json();
+}
+
+json everything_below(std::string_view prefix, const char* request = "request_range") {
     std::string end(prefix);
     ++end.back();
-    return {{"request_range", {{"key", to_base64(prefix)}, {"range_end", to_base64(end)}}}};
+    return {{request, {{"key", to_base64(prefix)}, {"range_end", to_base64(end)}}}};
 }
 
 tl::unexpected<Error> not_understood() {
@@ -66,6 +71,11 @@ std::string transaction_body(const arbiter::Transaction& transaction, std::strin
     }
     json changes = json::array();
     for (const arbiter::Change& change : transaction.then) {
+        if (change.prefix) {
+            changes.push_back(
+                everything_below(std::string(prefix) + change.key, "request_delete_range"));
+            continue;
+        }
         if (!change.value) {
             changes.push_back({{"request_delete_range", {{"key", key(change.key)}}}});
             continue;
@@ -84,7 +94,7 @@ std::string transaction_body(const arbiter::Transaction& transaction, std::strin
 }
 
 Result<Answer> read_answer(const std::string& body, std::string_view prefix) {
-    const json answer = json::parse(body, nullptr, false);
+    const json answer = parse_response(body);
     const auto responses = answer.is_object() ? answer.find("responses") : answer.end();
     if (!answer.is_object() || responses == answer.end() || !responses->is_array() ||
         responses->empty() || !responses->back().is_object() ||
@@ -112,13 +122,31 @@ Result<Answer> read_answer(const std::string& body, std::string_view prefix) {
 }
 
 std::string read_refusal(std::string_view body) {
-    const json answer = json::parse(body, nullptr, false);
+    const json answer = parse_response(body);
     for (const char* name : {"error", "message"}) { // up to etcd 3.4; Debian's 3.5, and 3.6
         if (answer.is_object() && answer.contains(name) && answer[name].is_string()) {
             return answer[name].get<std::string>().substr(0, longest_refusal);
         }
     }
-    return "";
+    // The gateway itself responds in plain text.
+    return body.starts_with("CommonName") ? std::string(trim(body.substr(0, longest_refusal))) : "";
+}
+
+Error with_likely_cause(Error error) {
+    const auto has = [&](std::string_view text) {
+        return error.message.find(text) != std::string::npos;
+    };
+    if (has("CommonName") || has("user name is empty")) {
+        error.message += "; etcd has \"auth enable\", which is not supported: use a separate etcd "
+                         "with --client-cert-auth";
+    } else if (has(" returned 404 ")) {
+        error.message += "; the JSON gateway is off: set \"enable-grpc-gateway: true\" in etcd's "
+                         "configuration file";
+    } else if (has(" returned 503 ") && !has("etcdserver:")) {
+        error.message += "; if etcd uses --client-cert-auth, its server certificate also needs the "
+                         "extended key usage clientAuth";
+    }
+    return error;
 }
 
 std::string grant_body(Milliseconds life) {
@@ -132,7 +160,7 @@ std::string keep_alive_body(std::int64_t lease) {
 
 Result<std::int64_t> read_lease(const std::string& body) {
     // keepalive is a stream: its first line is the answer, in "result".
-    const json answer = json::parse(body.substr(0, body.find('\n')), nullptr, false);
+    const json answer = parse_response(body.substr(0, body.find('\n')));
     if (!answer.is_object()) {
         return not_understood();
     }

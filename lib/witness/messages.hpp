@@ -28,6 +28,8 @@ Result<std::int64_t> read_lease(const std::string& body);
 
 /// "" where it is not etcd's.
 std::string read_refusal(std::string_view body);
+/// Names the etcd setting that causes ERROR although etcdctl works, if there is one.
+Error with_likely_cause(Error error);
 
 // RFC 4648, as etcd's JSON has keys and values.
 

@@ -48,7 +48,21 @@ inline constexpr std::string_view seize = "seize";
 inline constexpr std::string_view solo = "solo";
 inline constexpr std::string_view end_solo = "end-solo"; ///< LUN REVISION: both copies are the same
 inline constexpr std::string_view state = "state";       ///< everything, as JSON in the reason
+/// Precedes the REVISION of end_solo if the asking replica is promoted.
+inline constexpr std::string_view as_promoted = "promoted";
+inline constexpr std::string_view evict = "evict"; ///< HOST: this member has to self-fence
+// For these two, "given" is an objection, because an older arbiter refuses what it does not know.
+/// LUN: it or one of its VMs may be active in another partition.
+inline constexpr std::string_view occupied = "occupied";
+/// VM: it may be active on another host. The revision changes whenever a host joins.
+inline constexpr std::string_view elsewhere = "elsewhere";
 } // namespace question
+
+/// Values of Reply::revision that tell whether waiting is worthwhile.
+namespace hint {
+inline constexpr std::int64_t contained = 1; ///< condemn, dead: the first level would succeed now
+inline constexpr std::int64_t being_fenced = 2; ///< would_promote: only fencing is outstanding
+} // namespace hint
 
 struct Reply {
     Proof proof = Proof::refused;

@@ -24,6 +24,7 @@ struct Change {
     std::string key;
     std::optional<std::string> value{}; ///< none: the key is deleted
     bool leased = false;                ///< it goes with the lease of who wrote it
+    bool prefix = false;                ///< deletes every key that begins with KEY
 
     friend bool operator==(const Change&, const Change&) = default;
 };
@@ -73,5 +74,20 @@ Transaction end_solo(const std::string& lun, const Solo& solo);
 Transaction condemn(const WitnessState& seen, const Hosts& hosts, const std::string& target);
 /// TARGET is proven dead: by its outlets, or by time.
 Transaction record_death(const WitnessState& seen, const std::string& target, bool by_time);
+
+/// HOSTS are proven dead by time, although nobody has fenced them. They may only have stopped
+/// their cluster services, so this record does not make them self-fence when they return.
+Transaction record_absence(const WitnessState& seen, const Names& hosts);
+/// The same record, written by a HOST that has stopped all resources.
+Transaction record_departure(const std::string& host, const std::string& boot);
+/// HOSTS have been members since their deaths were recorded.
+Transaction revoke_deaths(const Names& hosts);
+/// The member TARGET, which is running as BOOT, has to self-fence.
+Transaction evict(const std::string& target, const std::string& boot);
+
+/// Refused unless the counter of HOST is still as in SEEN.
+Transaction set_counter(const WitnessState& seen, const std::string& host, std::int64_t value);
+/// SEEN is outdated: the witness starts over with the memory MARK.
+Transaction forget(const WitnessState& seen, const std::string& mark);
 
 } // namespace twinsite::arbiter

@@ -41,12 +41,24 @@ struct Entry {
     std::int64_t revision = 0;
 };
 
+/// What is active on a host. Reported only while hosts are missing or have recently joined.
+struct Activity {
+    bool known = false;
+    /// The membership is old enough that actions scheduled in the previous one have begun.
+    bool settled = false;
+    Names vms{};
+    Names luns{}; ///< promoted
+
+    friend bool operator==(const Activity&, const Activity&) = default;
+};
+
 /// What a host says of itself. It is gone when the host's lease has run out.
 struct Presence {
     std::string boot; ///< which of its starts (/proc/sys/kernel/random/boot_id)
     std::string ring; ///< Corosync's membership, the same text on all of its members
     Names members{};  ///< of that membership
     bool quorate = false;
+    Activity activity{};
 
     friend bool operator==(const Presence&, const Presence&) = default;
 };
@@ -78,6 +90,8 @@ struct WitnessState {
     /// Made up once, when nothing stood here yet: another one means that the witness was set up
     /// anew, and has forgotten who wrote a LUN alone.
     std::string memory{};
+    /// By host. A counter only ever increases, unless the witness is restored from a snapshot.
+    std::map<std::string, std::int64_t, std::less<>> counters{};
 
     /// Every host of the site, where nobody has written otherwise.
     [[nodiscard]] Lead lead(const Hosts& hosts, std::string_view site) const;

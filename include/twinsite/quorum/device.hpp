@@ -47,4 +47,16 @@ public:
 /// Errors: not_installed without libvotequorum; unreachable when Corosync does not answer.
 Result<std::unique_ptr<Device>> open_device();
 
+/// Asks Corosync for its current quorum state. Unlike a notification, a response also proves that
+/// Corosync is running. Reconnects when necessary.
+class QuorumProbe {
+public:
+    /// Blocks while Corosync hangs. Errors: those of open_device().
+    Result<bool> is_quorate();
+
+private:
+    struct Connection;
+    std::shared_ptr<Connection> connection_;
+};
+
 } // namespace twinsite::quorum

@@ -20,6 +20,9 @@ struct Access {
     std::string certificate_file{};
     std::string key_file{};
     Milliseconds timeout{1'000}; ///< for one member's answer
+    /// A name that is unique in the cluster. With it, several URLs are verified to belong to one
+    /// etcd cluster, by means of a key of that name.
+    std::string client{};
 };
 
 struct Answer {

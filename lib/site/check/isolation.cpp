@@ -2,6 +2,7 @@
 #include <twinsite/site/check.hpp>
 #include <twinsite/site/ids.hpp>
 #include <twinsite/site/marks.hpp>
+#include <twinsite/site/self_fencing.hpp>
 #include <twinsite/site/site_map.hpp>
 #include <twinsite/site/times.hpp>
 
@@ -96,6 +97,37 @@ std::vector<Finding> check_sbd(const Topology& topology, const std::string& node
              fmt::format("Set SBD_WATCHDOG_TIMEOUT={} in sbd's configuration (/etc/default/sbd or "
                          "/etc/sysconfig/sbd), and restart the cluster on {}.",
                          sbd_watchdog_timeout_s, node)}};
+}
+
+std::vector<Finding> check_self_fencing(const Topology& topology, const std::string& node,
+                                        WatchdogHolder holder,
+                                        std::optional<std::int64_t> sbd_timeout_s) {
+    if (topology.policy.isolation == Isolation::keep_home) {
+        return {};
+    }
+    const bool arbitrated = topology.policy.isolation == Isolation::arbitrated;
+    std::vector<Finding> findings;
+    if (!arbitrated || holder == WatchdogHolder::sbd) {
+        findings = check_sbd(topology, node, sbd_timeout_s);
+    }
+    if (holder == WatchdogHolder::unknown) {
+        findings.push_back(
+            {"isolation-policy-incomplete", Severity::error, node,
+             fmt::format("twinsite-watchdog is not running on {}: without quorum, the node may "
+                         "still be running when its VMs restart elsewhere",
+                         node),
+             fmt::format("On {}, run \"systemctl start twinsite-watchdog\"{}.", node,
+                         arbitrated ? "" : " while sbd is running")});
+    } else if (arbitrated && holder == WatchdogHolder::sbd) {
+        findings.push_back(
+            {"isolation-policy-incomplete", Severity::warning, node,
+             fmt::format("sbd holds the watchdog of {}, and may reset the node while the "
+                         "inter-site link is flapping",
+                         node),
+             fmt::format("On {}, run \"systemctl disable sbd\", then drain and reboot the node.",
+                         node)});
+    }
+    return findings;
 }
 
 std::vector<Finding> check_bans(const Topology& topology, const Xml& cib,

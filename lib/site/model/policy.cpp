@@ -72,8 +72,12 @@ void add_hours(int from, int to, std::vector<DateSpec>& specs) {
 void check_isolation(const Topology& topology, const IsolationOptions& live,
                      std::vector<Finding>& findings) {
     const bool keep_home = topology.policy.isolation == Isolation::keep_home;
-    const std::string wanted = keep_home ? "freeze" : "suicide";
-    if (!same_word("no-quorum-policy", live.no_quorum_policy, wanted)) {
+    const std::string wanted =
+        topology.policy.isolation == Isolation::majority ? "suicide" : "freeze";
+    // Earlier releases set suicide under arbitrated, too. It is safe, and apply replaces it.
+    const bool self_fences =
+        !keep_home && same_word("no-quorum-policy", live.no_quorum_policy, "suicide");
+    if (!self_fences && !same_word("no-quorum-policy", live.no_quorum_policy, wanted)) {
         findings.push_back(
             mismatch("no-quorum-policy",
                      fmt::format("no-quorum-policy is {}, the isolation policy {} needs {}",

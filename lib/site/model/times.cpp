@@ -69,8 +69,9 @@ std::int64_t fencing_timeout_s(const Topology& topology) {
 std::int64_t longest_takeover_s(const Topology& topology) {
     const bool bmc = std::any_of(topology.nodes.begin(), topology.nodes.end(),
                                  [](const Node& node) { return node.bmc.has_value(); });
-    return (times(topology).noticed_ms() + 999) / 1'000 + (bmc ? bmc_timeout_s : 0) +
-           fencing_timeout_s(topology) + lun_start_s;
+    const std::int64_t longer_lease_s = topology.arbitration.lease_s - arbiter_lease_ms / 1'000;
+    return longer_lease_s + (times(topology).noticed_ms() + 999) / 1'000 +
+           (bmc ? bmc_timeout_s : 0) + fencing_timeout_s(topology) + lun_start_s;
 }
 
 } // namespace twinsite::site

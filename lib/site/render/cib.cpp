@@ -43,9 +43,11 @@ void add_cluster_properties(const Topology& topology, Xml& crm_config) {
          // A site that is lost has several nodes: one after the other their times would add up
          // (Pacemaker 2 does so unless told; 3 has no such choice).
          {"concurrent-fencing", "true"},
-         // keep-home: without quorum everything stays as it is. The others: who has no quorum
-         // ends itself; its watchdog does it where a PDU cannot be reached.
-         {"no-quorum-policy", keep_home ? "freeze" : "suicide"},
+         // Under arbitrated, twinsite-watchdog resets a node without quorum. Pacemaker would do so
+         // even for the moment that a membership takes to form.
+         {"no-quorum-policy", majority ? "suicide" : "freeze"},
+         // Each flap of the inter-site link ends with a fencing request that is refused.
+         {"stonith-max-attempts", keep_home || majority ? "" : "1000"},
          // A node that is told that it was fenced, and lives, may run what others have taken over.
          // Pacemaker's own answer is to end itself and leave all that running, until a hand comes.
          {"fence-reaction", "panic"},

@@ -22,7 +22,7 @@ void keep_in_place(Xml& device) {
               {{"resource-stickiness", "100"}, {"failure-timeout", "60s"}});
 }
 
-Xml device_resource(const Node& node, const FenceDevice& device) {
+Xml device_resource(const Node& node, const FenceDevice& device, bool single_attempt) {
     const std::string& id = device.id;
     Xml xml = primitive(id, "stonith", "", "fence_netpdu");
     const Pdu& pdu = *device.pdu;
@@ -50,7 +50,9 @@ Xml device_resource(const Node& node, const FenceDevice& device) {
                {"pcmk_host_list", node.name},
                {"pcmk_host_check", "static-list"},
                // The outlets are fixed: nothing that Pacemaker adds may stand beside them.
-               {"pcmk_host_argument", "none"}});
+               {"pcmk_host_argument", "none"},
+               // Every surviving node tries a dead PDU before the next level begins.
+               {"pcmk_off_retries", single_attempt ? "1" : ""}});
     add_operations(xml, {{.name = "monitor", .interval = "60s", .timeout = "30s"}});
     keep_in_place(xml);
     return xml;
@@ -106,6 +108,9 @@ constexpr std::array<ArbiterStep, 4> arbiter_steps{{{"arbiter-contained", "conta
                                                     {"arbiter-allowed", "allowed", "15s"},
                                                     {"arbiter-noted", "noted", "10s"},
                                                     {"arbiter-dead", "dead", "50s"}}};
+/// For a second power level: a node runs each device only once per fencing operation.
+constexpr std::array<ArbiterStep, 2> second_power_steps{
+    {{"arbiter-allowed-2", "allowed", "15s"}, {"arbiter-noted-2", "noted", "10s"}}};
 
 Xml arbiter_device(const ArbiterStep& step, const std::vector<std::string>& nodes) {
     Xml xml = primitive(step.id, "stonith", "", "fence_arbiter");
@@ -114,6 +119,8 @@ Xml arbiter_device(const ArbiterStep& step, const std::vector<std::string>& node
               {{"step", std::string(step.step)},
                {"pcmk_host_list", join(nodes, ",")},
                {"pcmk_host_check", "static-list"},
+               // All hosts of a site are lost at once, and their timeouts run concurrently.
+               {"pcmk_action_limit", "-1"},
                {"pcmk_off_timeout", timeout},
                {"pcmk_reboot_timeout", timeout},
                // The next level is the better second try.
@@ -122,6 +129,18 @@ Xml arbiter_device(const ArbiterStep& step, const std::vector<std::string>& node
     add_operations(xml, {{.name = "monitor", .interval = "60s", .timeout = "30s"}});
     keep_in_place(xml);
     return xml;
+}
+
+void add_arbiter_devices(const std::vector<std::string>& nodes,
+                         const std::vector<std::string>& with_two_switches, Section& resources) {
+    for (const ArbiterStep& step : arbiter_steps) {
+        resources.add(arbiter_device(step, nodes));
+    }
+    if (!with_two_switches.empty()) {
+        for (const ArbiterStep& step : second_power_steps) {
+            resources.add(arbiter_device(step, with_two_switches));
+        }
+    }
 }
 
 /// What a fencing level does, and the index that it usually has.
@@ -166,8 +185,10 @@ private:
 void add_arbitrated_levels(const std::vector<std::string>& switches, NodeLevels levels) {
     levels.add(first_level, std::string(arbiter_steps[0].id));
     for (const std::string& devices : switches) {
+        const bool first = &devices == &switches.front();
         levels.add(power_level,
-                   fmt::format("{},{},{}", arbiter_steps[1].id, devices, arbiter_steps[2].id));
+                   fmt::format("{},{},{}", (first ? arbiter_steps[1] : second_power_steps[0]).id,
+                               devices, (first ? arbiter_steps[2] : second_power_steps[1]).id));
     }
     levels.add(time_level, std::string(arbiter_steps[3].id));
 }
@@ -177,6 +198,8 @@ void add_arbitrated_levels(const std::vector<std::string>& switches, NodeLevels 
 void add_fencing(const Topology& topology, Section& resources, Section& constraints, Xml& levels) {
     std::vector<std::string> self_fencing;
     std::vector<std::string> everybody;
+    std::vector<std::string> with_two_switches;
+    const bool arbitrated = topology.policy.isolation == Isolation::arbitrated;
     for (const Node& node : topology.nodes) {
         const auto add = [&](std::string id, Xml device) {
             resources.add(std::move(device));
@@ -186,7 +209,7 @@ void add_fencing(const Topology& topology, Section& resources, Section& constrai
         std::vector<std::string> pdus;
         for (const FenceDevice& device : fence_devices(topology, node)) {
             pdus.push_back(device.id);
-            add(device.id, device_resource(node, device));
+            add(device.id, device_resource(node, device, arbitrated));
         }
         // What switches the node off, one after the other: Pacemaker switches off all devices of a
         // level before it switches any on.
@@ -200,7 +223,10 @@ void add_fencing(const Topology& topology, Section& resources, Section& constrai
         }
         everybody.push_back(node.name);
         NodeLevels node_levels(node, levels);
-        if (topology.policy.isolation == Isolation::arbitrated) {
+        if (arbitrated) {
+            if (switches.size() > 1) {
+                with_two_switches.push_back(node.name);
+            }
             add_arbitrated_levels(switches, node_levels);
             continue;
         }
@@ -218,10 +244,8 @@ void add_fencing(const Topology& topology, Section& resources, Section& constrai
             self_fencing.push_back(node.name);
         }
     }
-    if (topology.policy.isolation == Isolation::arbitrated) {
-        for (const ArbiterStep& step : arbiter_steps) {
-            resources.add(arbiter_device(step, everybody));
-        }
+    if (arbitrated) {
+        add_arbiter_devices(everybody, with_two_switches, resources);
     }
     if (!self_fencing.empty()) {
         resources.add(watchdog_resource(self_fencing));

@@ -21,6 +21,9 @@ bool Witness::commit(const Transaction& transaction, const std::string& owner) {
     for (const Change& change : transaction.then) {
         if (change.value) {
             values_[change.key] = {*change.value, revision_, change.leased ? owner : ""};
+        } else if (change.key.ends_with('/')) {
+            std::erase_if(values_,
+                          [&](const auto& each) { return each.first.starts_with(change.key); });
         } else {
             values_.erase(change.key);
         }
