@@ -1,3 +1,5 @@
+#include "lib/site/model/quoting.hpp"
+
 #include <twinsite/site/render.hpp>
 #include <twinsite/site/times.hpp>
 
@@ -8,6 +10,27 @@
 namespace twinsite::site {
 
 namespace {
+
+/// A link is up again after three replies to pings. At Corosync's default interval of a quarter of
+/// the token, that prolongs every outage by more than a second. The timeout is the default, but
+/// Corosync requires both or neither.
+std::string link_sections(const Topology& topology) {
+    constexpr std::int64_t ping_interval_ms = 100;
+    std::size_t links = 0;
+    for (const Node& node : topology.members()) {
+        links = std::max(links, node.cluster_addresses.size());
+    }
+    std::string out;
+    for (std::size_t link = 0; link < links; ++link) {
+        out += fmt::format("    interface {{\n"
+                           "        linknumber: {}\n"
+                           "        knet_ping_interval: {}\n"
+                           "        knet_ping_timeout: {}\n"
+                           "    }}\n",
+                           link, ping_interval_ms, topology.wire.token_ms / 2);
+    }
+    return out;
+}
 
 std::string totem_section(const Topology& topology) {
     const Times bounds = times(topology);
@@ -24,8 +47,9 @@ std::string totem_section(const Topology& topology) {
                        "    token: {}\n"
                        "    token_coefficient: 0\n"
                        "    consensus: {}\n"
-                       "{}}}\n",
-                       topology.cluster, bounds.token_ms, bounds.consensus_ms, key);
+                       "{}{}}}\n",
+                       topology.cluster, bounds.token_ms, bounds.consensus_ms, key,
+                       link_sections(topology));
 }
 
 /// twinsite-arbiter votes, on each node. Its votes make the quorum one host more than the larger
@@ -110,7 +134,7 @@ std::string render_sbd(const Node& node) {
                        "SBD_SYNC_RESOURCE_STARTUP=yes\n"
                        "SBD_WATCHDOG_DEV={}\n"
                        "SBD_WATCHDOG_TIMEOUT={}\n",
-                       node.watchdog.empty() ? "/dev/watchdog" : node.watchdog,
+                       node.watchdog.empty() ? "/dev/watchdog" : shell_word(node.watchdog),
                        sbd_watchdog_timeout_s);
 }
 
