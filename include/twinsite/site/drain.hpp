@@ -55,4 +55,9 @@ std::string still_connected(const Topology& topology, const ClusterState& state,
 /// The constraint ID, which keeps RESOURCE from every node.
 Xml ban_everywhere(const std::string& id, const std::string& resource);
 
+/// What would happen to the remaining members if NODES were shut down, and what to do about it;
+/// "" if they would keep quorum.
+std::string quorum_warning(const Topology& topology, const ClusterState& state,
+                           const std::vector<std::string>& nodes);
+
 } // namespace twinsite::site

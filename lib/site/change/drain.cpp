@@ -331,4 +331,53 @@ std::vector<std::string> single_copies(const Topology& topology,
     return sentences;
 }
 
+std::string quorum_warning(const Topology& topology, const ClusterState& state,
+                           const std::vector<std::string>& nodes) {
+    const std::vector<Node> members = topology.members();
+    std::vector<std::string> drained;
+    std::size_t remaining = 0;
+    bool loses_a_vote = false;
+    for (const Node& node : members) {
+        const NodeState* now = state.node(node.name);
+        if (now == nullptr || !now->online) {
+            continue;
+        }
+        const bool named = std::ranges::count(nodes, node.name) > 0;
+        loses_a_vote = loses_a_vote || named;
+        if (named || now->standby || now->attributes.contains(drained_attribute)) {
+            drained.push_back(node.name);
+        } else {
+            ++remaining;
+        }
+    }
+    const bool arbitrated = topology.policy.isolation == Isolation::arbitrated;
+    const std::size_t witness = topology.witness.empty() ? 0 : 1;
+    std::size_t quorum = (members.size() + witness) / 2 + 1;
+    for (const std::string& site : topology.sites) {
+        const auto size = static_cast<std::size_t>(std::ranges::count(members, site, &Node::site));
+        quorum = arbitrated ? std::max(quorum, size + 1) : quorum;
+    }
+    if (!loses_a_vote || remaining == 0 || remaining >= quorum) {
+        return {};
+    }
+    const std::string names = join(drained, ", ");
+    if (arbitrated || remaining + witness >= quorum) {
+        return fmt::format("If you shut down {}, quorum depends on the witness, and the remaining "
+                           "nodes self-fence if it becomes unreachable. Check it with \"twinsite "
+                           "status\" first, and shut the nodes down cleanly, one at a time",
+                           names);
+    }
+    const std::size_t needed = std::min(quorum - remaining - witness, drained.size());
+    return fmt::format("If you shut down {}, the remaining nodes lose quorum and {}. Keep Corosync "
+                       "running on at least {} of the drained nodes{}",
+                       names,
+                       topology.policy.isolation == Isolation::keep_home
+                           ? "cannot start or recover anything"
+                           : "self-fence",
+                       needed,
+                       topology.policy.isolation == Isolation::keep_home
+                           ? ", or run \"twinsite go-live\" in the remaining site once they are off"
+                           : "");
+}
+
 } // namespace twinsite::site
