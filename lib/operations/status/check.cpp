@@ -123,7 +123,9 @@ Result<CheckReport> check_topology(Environment& env, const CheckRequest& request
         auto status = TRY(read_status(env, topology, true));
         add_new_findings(findings, std::move(status.findings));
         add_findings(findings, check_mirrors_here(env, topology));
-        add_findings(findings, check_sbd_here(topology, env.node, env.root));
+        if (topology.policy.isolation == site::Isolation::majority) {
+            add_new_findings(findings, check_sbd_here(topology, env.node, env.root));
+        }
         std::ranges::move(status.not_compared, std::back_inserter(report.not_compared));
     }
     site::sort_findings(findings);

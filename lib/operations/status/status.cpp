@@ -1,9 +1,12 @@
+#include <twinsite/arbiter/self_fencing.hpp>
 #include <twinsite/base/text.hpp>
 #include <twinsite/operations/inspection.hpp>
 #include <twinsite/operations/json.hpp>
 #include <twinsite/operations/live.hpp>
+#include <twinsite/operations/local_checks.hpp>
 #include <twinsite/operations/machines.hpp>
 #include <twinsite/operations/runner.hpp>
+#include <twinsite/site/self_fencing.hpp>
 
 #include <fmt/format.h>
 
@@ -153,6 +156,27 @@ void add_unfinished_findings(Environment& env, const site::Topology& topology,
     }
 }
 
+/// For a node on which Corosync is running.
+void add_watchdog_findings(Environment& env, const site::Topology& topology, StatusReport& report) {
+    if (topology.node(env.node) == nullptr ||
+        topology.policy.isolation == site::Isolation::keep_home) {
+        return;
+    }
+    const auto sbd_timeout = sbd_timeout_here(env);
+    const auto state = arbiter::read_watchdog_state(env.path(arbiter::watchdog_state_file));
+    if (!sbd_timeout || (!state && state.error().kind == ErrorKind::permission)) {
+        report.not_compared.push_back("watchdog not checked: " +
+                                      (sbd_timeout ? state.error() : sbd_timeout.error()).message);
+        return;
+    }
+    auto holder = site::WatchdogHolder::unknown;
+    if (state && state->is_current(env.clock.now())) {
+        holder = state->device.empty() ? site::WatchdogHolder::sbd : site::WatchdogHolder::twinsite;
+    }
+    std::ranges::move(site::check_self_fencing(topology, env.node, holder, *sbd_timeout),
+                      std::back_inserter(report.findings));
+}
+
 } // namespace
 
 Result<StatusReport> read_status(Environment& env, const site::Topology& topology, bool all_nodes) {
@@ -173,6 +197,9 @@ Result<StatusReport> read_status(Environment& env, const site::Topology& topolog
         auto compared = compare_nodes(env, topology);
         std::ranges::move(compared.findings, std::back_inserter(report.findings));
         report.not_compared = std::move(compared.left_out);
+    }
+    if (snapshot.quorum) {
+        add_watchdog_findings(env, topology, report);
     }
     add_unfinished_findings(env, topology, report);
     site::sort_findings(report.findings);

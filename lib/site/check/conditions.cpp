@@ -180,8 +180,8 @@ void check_cluster_links(const SiteMap& map, std::vector<Finding>& findings) {
     // Remote nodes have neither Corosync nor an arbiter.
     if (map.quorum && map.arbiter && !(map.arbiter->answers && map.arbiter->witness)) {
         findings.push_back(
-            {"witness-unreachable", Severity::warning, "witness",
-             fmt::format("this node cannot reach {}: {}",
+            {"witness-unreachable", Severity::error, "witness",
+             fmt::format("this node cannot use {}: {}",
                          map.arbiter->answers ? "the witness" : "its arbiter", map.arbiter->reason),
              "Check twinsite-arbiter on this node and etcd on the witness."});
     }

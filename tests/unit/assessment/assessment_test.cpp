@@ -203,12 +203,12 @@ TEST_F(Assess, lost_redundancy) {
     fail_start("fence_rz1-a", "no response");
     expect("warning: fence-device-down fence_rz1-a", "no response");
     snapshot.quorum = Quorum{.quorate = true, .options = {.wait_for_all = true}};
-    snapshot.arbiter = Arbiter{.reason = "connection refused"};
-    expect("warning: witness-unreachable", "connection refused");
     snapshot.quorum->links = {{2, 0, true}, {2, 1, false}};
     expect("warning: cluster-link-down rz1-b");
     snapshot.state.resources.erase("vm_rot");
     expect("warning: resource-not-configured vm_rot");
+    snapshot.arbiter = Arbiter{.reason = "connection refused"};
+    expect("error: witness-unreachable", "connection refused");
 }
 
 TEST_F(Assess, the_other_side_of_an_arbitrated_partition_is_no_outage) {

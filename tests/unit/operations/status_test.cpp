@@ -1,6 +1,8 @@
 #include "tests/unit/assessment/healthy_cluster.hpp"
 #include "tests/unit/operations/fake_environment.hpp"
 
+#include <twinsite/arbiter/self_fencing.hpp>
+#include <twinsite/base/file.hpp>
 #include <twinsite/operations/inspection.hpp>
 
 #include <gmock/gmock.h>
@@ -31,6 +33,22 @@ TEST(ReadStatus, shows_an_operation_until_it_is_finished) {
     result = {};
     ASSERT_FALSE(fake.execute(operation).error);
     EXPECT_TRUE(findings().empty());
+}
+
+TEST(ReadStatus, reports_a_watchdog_service_that_has_stopped) {
+    testing::FakeEnvironment fake(testing::example_text());
+    site::Topology topology = testing::example_topology();
+    topology.policy.isolation = site::Isolation::arbitrated;
+    fake.cluster.votes = site::Quorum{.quorate = true};
+    const auto reported = ::testing::Contains(::testing::Field(
+        &site::Finding::problem, ::testing::HasSubstr("twinsite-watchdog is not running")));
+    const auto file = fake.env.path(arbiter::watchdog_state_file);
+    std::filesystem::create_directories(file.parent_path());
+    ASSERT_TRUE(replace_file(file, arbiter::text_of(arbiter::WatchdogState{
+                                       .updated = fake.clock.now(), .device = "/dev/watchdog"})));
+    EXPECT_THAT(read_status(fake.env, topology).value().findings, ::testing::Not(reported));
+    fake.clock.pause(std::chrono::seconds(5));
+    EXPECT_THAT(read_status(fake.env, topology).value().findings, reported);
 }
 
 } // namespace
