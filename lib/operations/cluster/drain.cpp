@@ -121,6 +121,11 @@ Result<Plan> plan_drain(Environment& env, const site::Topology& topology,
     }
     env.reporter.result("left_in_standby", change.left);
     env.reporter.result("single_copies", single);
+    const std::string quorum = site::quorum_warning(topology, live.state, nodes);
+    env.reporter.result("quorum_warning", quorum);
+    if (!quorum.empty()) {
+        env.reporter.note(quorum + ".");
+    }
     Plan result = plan_change(
         env, TRY(predict_change(env, std::move(live.cib), std::move(change.cib))), options);
     if (!site::still_connected(topology, live.state, nodes).empty()) {

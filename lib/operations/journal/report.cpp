@@ -73,10 +73,8 @@ public:
     Status run_crm_report() {
         // crm_report creates and deletes a directory of this name in root's home on other nodes.
         const fs::path destination = scratch_ / (name_ + "-pacemaker");
-        auto ssh = deploy::over_ssh("HOST", "", {});
-        ssh.erase(std::ranges::find_if(
-                      ssh, [](const auto& word) { return word == "--" || word == "HOST"; }),
-                  ssh.end());
+        auto ssh = deploy::ssh_to("", {});
+        ssh.erase(std::ranges::find(ssh, "--"), ssh.end());
         const Status done =
             tool({"crm_report", "--from", local_time(std::max<std::int64_t>(since_ms_ / 1000, 60)),
                   "--nodes", join(nodes_, " "), "--rsh", join(ssh, " "), "--as-directory", "--dest",
