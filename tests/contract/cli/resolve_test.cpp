@@ -91,9 +91,13 @@ TEST_F(Resolve, a_name_that_is_wrong_stops_everything) {
         EXPECT_EQ(refused.out, "") << row.words;
         EXPECT_THAT(refused.err, HasSubstr(row.message));
     }
+}
+
+TEST_F(Resolve, a_node_without_a_copy_asks_the_storage_nodes) {
     const auto elsewhere = run("rz1-b", "twinsite resolve red");
-    EXPECT_EQ(elsewhere.exit_code, 2);
-    EXPECT_THAT(elsewhere.err, HasSubstr("rz1-b holds no copy of red; run this on rz1-a or rz2-a"));
+    EXPECT_EQ(elsewhere.exit_code, 3);
+    EXPECT_THAT(elsewhere.err, HasSubstr("The state of red on rz2-a is unknown"));
+    EXPECT_THAT(elsewhere.err, HasSubstr("no copy of red is reachable"));
 }
 
 TEST_F(Resolve, a_mirror_that_was_banned_from_the_node_is_no_success) {

@@ -97,6 +97,8 @@ struct ClusterModel : testing::FakeEnvironment {
             EXPECT_EQ(std::exchange(copies[name].standalone, argv[1] != "connect"),
                       argv[1] == "connect");
             copies[name].discards = argv[2] == "--discard-my-data";
+        } else if (argv[1] == "load-history") {
+            return {0, "3600\t60\t1\tcpu\trot\t\n", ""};
         } else if (argv[1] == "copies") {
             Json json{{"version", 1}};
             json["luns"]["red"] = {{"configured", true},
@@ -148,6 +150,27 @@ TEST(ClusterContract, drain_and_undrain) {
 
 TEST(ClusterContract, move) {
     expect_cluster_contract(MoveRequest{"lun", "red", "rz2"});
+}
+
+TEST(ClusterContract, balance) {
+    expect_cluster_contract(BalanceRequest{0}, [](ClusterModel& model) {
+        Json topology = Json::parse(testing::example_text());
+        const std::string file = model.directory.write("file", "<domain/>", 0600);
+        topology = topology.flatten();
+        for (Json& value : topology) {
+            if (value.dump().starts_with("\"/etc/")) {
+                const std::filesystem::path path = value.get<std::string>();
+                value = model.directory.write(path.filename().string(), "content", 0600).string();
+            }
+        }
+        topology = topology.unflatten();
+        topology["corosync"]["key_file"] = file;
+        for (Json& vm : topology["vms"]) {
+            vm["host"] = vm["home"].get<std::string>() + "-a";
+        }
+        EXPECT_TRUE(write_note(model.env.topology_file, topology.dump(2)));
+        EXPECT_EQ(model.error_of(ApplyRequest{}), "");
+    });
 }
 
 TEST(ClusterContract, maintain_reboots_each_node_once) {

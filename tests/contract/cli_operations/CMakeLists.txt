@@ -1,0 +1,3 @@
+twinsite_test(cli_operations LABEL contract TIMEOUT 600 SOURCES operations_test.cpp LINK twinsite_test_topologies)
+add_dependencies(test_contract_cli_operations twinsite)
+target_compile_definitions(test_contract_cli_operations PRIVATE TWINSITE_SOURCE_DIR="${PROJECT_SOURCE_DIR}")

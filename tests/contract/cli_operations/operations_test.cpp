@@ -1,0 +1,128 @@
+// What all changing commands have in common, with the real program on four mock nodes.
+#include "tests/support/rooted_test.hpp"
+#include "tests/support/twinsite_run.hpp"
+
+#include <gmock/gmock.h>
+
+namespace twinsite::testing {
+namespace {
+
+using ::testing::ContainsRegex;
+using ::testing::HasSubstr;
+
+constexpr const char* healthy_mock_nodes = R"sh(
+. /files/four-nodes || exit
+crm_attribute --type crm_config --name maintenance-mode --delete >/dev/null
+sed -i 's/<cib /<cib have-quorum="1" dc-uuid="1" /' /cib.xml
+for each in {rz1-a,rz2-a}:{red,blue}; do
+    crm_attribute -N ${each%:*} -n master-mirror_${each#*:} -v 10000 -l reboot
+done
+for _ in 1 2 3; do crm_simulate -x /cib.xml -S -O /next.xml >/dev/null; cp /next.xml /cib.xml; done
+set -e
+)sh";
+
+class Operations : public RootedTest {
+protected:
+    void SetUp() override {
+        RootedTest::SetUp();
+        if (!std::filesystem::exists("/dev/loop-control")) {
+            GTEST_SKIP() << "loop devices are not available";
+        }
+        for (const char* file :
+             {"tests/contract/volumes/a-program", "tests/contract/volumes/four-nodes",
+              "tests/contract/cli_operations/commands.py", "lab/config/volumes.json"}) {
+            copy(std::filesystem::path(TWINSITE_SOURCE_DIR) / file, scratch.path());
+        }
+    }
+    std::string succeeds(const std::string& script) {
+        const auto done =
+            script_in_root(healthy_mock_nodes + script, scratch.path(), Milliseconds(500'000));
+        EXPECT_EQ(done.exit_code, 0) << done.out << done.err;
+        return done.out;
+    }
+};
+
+TEST_F(Operations, every_changing_command_keeps_the_contract) {
+    succeeds("python3 /files/commands.py");
+}
+
+TEST_F(Operations, a_killed_command_is_shown_and_continues_with_reordered_options) {
+    const std::string output = succeeds(R"sh(
+cat >/programs/upgrade <<'END'
+#!/bin/sh
+hostname >>/upgraded
+[ "$(wc -l </upgraded)" != 2 ] || kill -9 "$(cat /pid)"
+END
+chmod +x /programs/upgrade
+SUDO_USER=admin twinsite maintain --each 'upgrade -y' --nodes rz1-b,rz2-b --wait 5 --yes >/dev/null &
+echo $! >/pid
+wait $! || twinsite status || echo "status: $?"
+twinsite --json maintain --yes --nodes=rz1-b --wait 6 --nodes rz2-b --each 'upgrade -y' | jq -e .resumed
+xargs </upgraded
+twinsite unfinished | jq -e '.operations == []'
+mkdir -p /var/log/pacemaker
+date '+%b %d %T.000 rz1-a pacemaker-controld [1] (f) notice: Peer x was terminated (off) by a on behalf of b: OK' |
+    gzip >/var/log/pacemaker/pacemaker.log-1.gz
+twinsite history --local
+echo "fencings: $(twinsite history --kind fencing | grep -c 'fencing of x')"
+)sh");
+    EXPECT_THAT(
+        output,
+        HasSubstr("twinsite maintain --each 'upgrade -y' --nodes rz1-b --nodes rz2-b --yes"));
+    EXPECT_THAT(output, HasSubstr("status: 1\ntrue\nrz1-b rz2-b rz2-b\n"));
+    EXPECT_THAT(output, ContainsRegex("rz1-a +admin as root +interrupted +twinsite maintain"));
+    EXPECT_THAT(output, HasSubstr("fencings: 1\n"));
+}
+
+TEST_F(Operations, a_command_that_the_previous_release_left_continues_in_any_spelling) {
+    EXPECT_THAT(succeeds(R"sh(
+cd /etc/twinsite
+jq 'del(.vms.cyan)' topology.json >/new; cp /new topology.json
+(echo twinsite --output json vm remove --yes cyan --confirm=cyan; cat /new) >topology.json.unfinished
+twinsite status || true
+twinsite vm remove cyan --confirm cyan --yes
+cmp /new /nodes/rz2-b/twinsite/topology.json
+test ! -e topology.json.unfinished
+)sh"),
+                HasSubstr("vm remove cyan --confirm=cyan --yes"));
+}
+
+TEST_F(Operations, a_report_contains_no_secret) {
+    const std::string output = succeeds(R"sh(
+touch /unreachable
+echo hidden-pdu >/etc/twinsite/pdu-rz1.secret
+echo 'net { shared-secret "hidden-drbd"; }' >/etc/drbd.d/other.res
+echo "<domain><graphics passwd='hidden-vnc'/></domain>" >/etc/twinsite/vm/rot.xml
+crm_resource -r vm_rot -p community -v hidden-cib >/dev/null
+mkdir -p /var/lib/pacemaker/{cib,pengine} /var/log/corosync /unpacked
+cp /cib.xml /var/lib/pacemaker/cib
+bzip2 </cib.xml >/var/lib/pacemaker/pengine/pe-input-1.bz2
+echo '# tried hidden-pdu, hidden-cib' >>/etc/corosync/corosync.conf
+printf '#!/bin/sh\n' | tee /programs/{dmesg,top,df,dpkg,debsums,crm,pcs} >/dev/null; chmod +x /programs/*
+twinsite report --since 1h /report.tar.gz 2>&1 || echo "exit: $?"
+stat -c 'mode: %a' /report.tar.gz
+test ! -e /var/lib/twinsite/report
+cd /unpacked; tar --strip-components 1 -xf /report.tar.gz
+bzip2 -d crm_report/rz1-a/pengine/pe-input-1.bz2
+grep -rl '\*\*\*\*'
+! grep -r hidden-
+)sh");
+    for (const char* text : {"Missing from the report: rz2-b", "exit: 1\nmode: 600", "pe-input-1\n",
+                             "other.res\n", "rot.xml\n", "corosync.conf\n"}) {
+        EXPECT_THAT(output, HasSubstr(text));
+    }
+}
+
+TEST_F(Operations, usage_errors_are_json_and_a_full_log_does_not_abort) {
+    EXPECT_EQ(
+        succeeds(R"sh(
+twinsite drain node --output json | jq -r .error.message
+twinsite lun grow blue --size 40 --json | jq -r .error.message | cut -d , -f 1
+twinsite volume add red/data --size-mib 0100 --yes >/dev/full 2>/dev/full || echo "exit: $?"
+jq .luns.red.volumes.data.size_mib /nodes/rz2-a/twinsite/topology.json
+)sh"),
+        "NAME is required\n--size: expected a positive whole number with a unit\nexit: 2\n100\n");
+}
+
+} // namespace
+} // namespace twinsite::testing
