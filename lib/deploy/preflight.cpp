@@ -141,7 +141,7 @@ void check_disk(const std::string& subject, const Node& node, const Volume& volu
             fmt::format("{}, contains data ({}): to overwrite it, add --use-disk {}:{}", what,
                         join(others, ", "), node.name, disk.device));
     } else if (!disk.blank) {
-        say(Verdict::fine, what + ", was used before: it needs a full resync");
+        say(Verdict::fine, what + ", was used before");
     } else {
         say(Verdict::fine, what + ", no signatures found");
     }
