@@ -23,12 +23,13 @@ def erase_volume() -> None:
 
 def add_vm() -> tuple[float, float, float]:
     """Seconds for the import and for the whole command, and the peak MiB of its largest process."""
-    argv = "twinsite --output json vm add db --like rot --lun red/db --image image.qcow2 --yes".split()
+    argv = "twinsite --progress json vm add db --like rot --lun red/db --image image.qcow2 --yes".split()
     start = time.monotonic()
     steps = []
-    with subprocess.Popen(argv, stdout=subprocess.PIPE, text=True) as command:
-        for line in command.stdout or []:
-            if line.startswith('{"') and json.loads(line).get("step", "").startswith("import"):
+    with subprocess.Popen(argv, stdout=subprocess.DEVNULL, stderr=subprocess.PIPE, text=True) as command:
+        for line in command.stderr or []:
+            event = json.loads(line)
+            if event.get("activity") in ("copy the image", "imported 100%"):
                 steps.append(time.monotonic())
         usage = os.wait4(command.pid, 0)[2]
     total = time.monotonic() - start

@@ -26,7 +26,8 @@ EventResult deployed(Stage& stage) {
     const std::string first = stage.plan().node_names.front();
     script.run(first, "cd /etc/twinsite && jq 'del(.nodes[\"rz1-b\", \"rz2-b\"])' topology.json "
                       ">new && mv new topology.json");
-    script.run(first, "twinsite deploy | grep 'drbdadm create-md red' && ! pidof corosync");
+    script.run(first,
+               "twinsite deploy --dry-run | grep 'drbdadm create-md red' && ! pidof corosync");
     type_until_done(script, "deploy");
     install_guests(script);
     await_home(script, seconds(180));

@@ -71,6 +71,9 @@ void add_commands(Plan& plan, Environment& env, const std::vector<deploy::Step>&
 Result<std::map<std::string, deploy::Answer>>
 ask_all(Environment& env, const std::vector<site::Node>& nodes, const deploy::Errand& request);
 
+/// As Machines::check_files(), for the topology file alone and without probing anything else.
+Result<deploy::Succession> compare_topologies(Environment& env, const site::Topology& topology);
+
 struct NodeComparison {
     std::vector<site::Finding> findings; ///< about files, clocks and certificates
     std::vector<std::string> left_out;   ///< a sentence for each node that was not compared

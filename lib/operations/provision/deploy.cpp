@@ -6,15 +6,16 @@
 #include <twinsite/deploy/requirements.hpp>
 #include <twinsite/operations/disks/new_disks.hpp>
 #include <twinsite/operations/domains.hpp>
+#include <twinsite/operations/inspection.hpp>
 #include <twinsite/operations/live.hpp>
 #include <twinsite/operations/rolling.hpp>
 #include <twinsite/operations/witness_setup.hpp>
 #include <twinsite/site/check.hpp>
-#include <twinsite/site/site_map.hpp>
 
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <nlohmann/json.hpp>
 
 namespace twinsite::operations {
 
@@ -23,8 +24,8 @@ namespace {
 constexpr std::chrono::minutes formation_timeout{3};
 constexpr std::chrono::minutes rollout_settle_timeout{5};
 
-bool has_severity(const std::vector<site::Finding>& findings, site::Severity severity) {
-    return std::ranges::count(findings, severity, &site::Finding::severity) > 0;
+bool has_error_finding(const std::vector<site::Finding>& findings) {
+    return std::ranges::count(findings, site::Severity::error, &site::Finding::severity) > 0;
 }
 
 class Deployment : public std::enable_shared_from_this<Deployment> {
@@ -220,29 +221,34 @@ private:
 };
 
 /// A warning, such as a new replica that is still synchronizing, is no failure if everything runs.
-bool is_in_service(const site::SiteMap& map, const std::vector<site::Finding>& findings) {
+bool is_in_service(const StatusReport& status) {
     const auto runs = [](const auto& entry) {
-        return entry.place == site::Place::home || entry.place == site::Place::away;
+        return entry.disabled || entry.place == site::Place::home ||
+               entry.place == site::Place::away;
     };
-    return !has_severity(findings, site::Severity::error) &&
-           (!has_severity(findings, site::Severity::warning) ||
-            (std::ranges::all_of(map.luns, runs) && std::ranges::all_of(map.vms, runs)));
+    return !has_error_finding(status.findings) && std::ranges::all_of(status.map.luns, runs) &&
+           std::ranges::all_of(status.map.vms, runs);
 }
 
 Status verify_service(Environment& env, const site::Topology& topology) {
     const Deadline deadline = env.deadline(env.options.wait.value_or(std::chrono::minutes(1)));
-    for (;; env.clock.pause(Milliseconds(2000))) {
-        const Live live = TRY(read_cluster(env));
-        const auto map = site::map_sites(topology, live.state);
-        const auto findings = site::check_cluster(topology, live.cib, live.state);
-        const bool in_service = is_in_service(map, findings);
-        if (in_service || !env.cluster.acts() || deadline.passed(env.clock)) {
-            env.reporter.note(std::string(trim(site::to_text(map))));
-            env.reporter.findings(findings);
-            env.findings_remain |= !in_service;
-            return {};
-        }
+    StatusReport status = TRY(read_status(env, topology, false));
+    while (!is_in_service(status) && env.cluster.acts() && !deadline.passed(env.clock)) {
+        env.clock.pause(Milliseconds(2000));
+        status = TRY(read_status(env, topology, false));
     }
+    std::erase_if(status.findings, [](const site::Finding& each) { // this very operation
+        return each.code == "operation-unfinished" && each.severity == site::Severity::notice;
+    });
+    Json document = to_json(status);
+    document["findings"] = Json::array(); // appended below
+    for (const auto& member : document.items()) {
+        env.reporter.result(member.key(), member.value());
+    }
+    env.reporter.note(std::string(trim(site::to_text(status.map))));
+    env.reporter.findings(status.findings);
+    env.findings_remain |= !is_in_service(status);
+    return {};
 }
 
 /// A node that rejoins has lost its power and regained it.
@@ -268,8 +274,7 @@ Plan plan_fencing_test(Environment& env, const site::Topology& topology) {
 } // namespace
 
 Result<NodesPlan> plan_nodes(Environment& env, const EditedTopology& target, const Rollout& how) {
-    if (const auto findings = site::check(target.topology);
-        has_severity(findings, site::Severity::error)) {
+    if (const auto findings = site::check(target.topology); has_error_finding(findings)) {
         env.reporter.findings(findings);
         return fail(ErrorKind::invalid_config, "the topology has errors; nothing was changed");
     }

@@ -1,6 +1,8 @@
 
+#include <twinsite/base/file.hpp>
 #include <twinsite/config/topology_file.hpp>
 #include <twinsite/operations/edited_topology.hpp>
+#include <twinsite/operations/machines.hpp>
 #include <twinsite/site/check.hpp>
 
 #include <fmt/format.h>
@@ -67,7 +69,13 @@ Result<EditedTopology> edit_topology(const Environment& env, const Edit& edit) {
 
 Step commit_step(Environment& env, std::string name, Edit edit) {
     auto commit = [&env, edit = std::move(edit)]() -> Status {
-        return commit_topology(env, TRY(edit_topology(env, edit)).text);
+        const EditedTopology edited = TRY(edit_topology(env, edit));
+        // If the file was copied here manually, only the other nodes know its generation.
+        const auto records = TRY(compare_topologies(env, edited.topology)).records;
+        if (const auto own = records.find(env.node); own != records.end()) {
+            TRY(replace_file(env.path(own->second.path), own->second.content, own->second.mode));
+        }
+        return commit_topology(env, edited.text);
     };
     return {.node = env.node, .name = std::move(name), .run = std::move(commit)};
 }

@@ -321,7 +321,7 @@ ask_all(Environment& env, const std::vector<site::Node>& nodes, const deploy::Er
     return answers;
 }
 
-Status check_configuration_current(Environment& env, const site::Topology& topology) {
+Result<deploy::Succession> compare_topologies(Environment& env, const site::Topology& topology) {
     if (topology.node(env.node) == nullptr ||
         env.topology_file != env.path(default_topology_file)) {
         return {};
@@ -339,7 +339,13 @@ Status check_configuration_current(Environment& env, const site::Topology& topol
             reports[node] = std::move(answer->report);
         }
     }
-    return refuse_file_conflicts(TRY(deploy::plan_succession(env.node, files, reports)).conflicts);
+    auto succession = TRY(deploy::plan_succession(env.node, files, reports));
+    TRY(refuse_file_conflicts(succession.conflicts));
+    return succession;
+}
+
+Status check_configuration_current(Environment& env, const site::Topology& topology) {
+    return compare_topologies(env, topology).map([](const deploy::Succession&) {});
 }
 
 NodeComparison compare_nodes(Environment& env, const site::Topology& topology) {

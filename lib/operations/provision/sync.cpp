@@ -176,6 +176,12 @@ Result<Plan> plan(Environment& env, const SyncRequest& request) {
     add_commands(result, env, TRY(plan_reloads(*machines)));
     if (result.steps.empty()) {
         env.reporter.note("All reachable nodes have the same files.");
+        result.add(
+            {.name = "record the generations",
+             .effect = Effect::none,
+             .run = [&env, topology,
+                     machines] { return env.options.yes ? machines->write_files() : Status(); },
+             .quiet = true});
     }
     return result;
 }

@@ -122,6 +122,7 @@ Status import_image(Environment& env, const VmDesign& design, const SourceImage&
     const bool is_zero = design.volume == VmDesign::Volume::to_create ||
                          TRY(discard_volume(env, design.storage.topology, disk));
     TRY(is_zero ? Status() : check_space(env, disk, image.bytes));
+    env.reporter.activity(env.node, "copy the image");
     return write_image(env, image, disk, vm, is_zero);
 }
 

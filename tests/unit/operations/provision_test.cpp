@@ -200,6 +200,12 @@ TEST_F(Provisioning, an_edit_on_another_node_stops_an_operation_before_its_first
     EXPECT_EQ(topology_on(hosts, "h3"), topology_on(hosts, "h1"));
 }
 
+TEST_F(Provisioning, a_node_that_has_lost_its_record_learns_the_generations_from_the_others) {
+    const Hosts hosts = after(data)();
+    ASSERT_TRUE(remove(hosts->on("h1", deploy::generations_file)));
+    EXPECT_EQ(execute(hosts, remove_web), "");
+}
+
 TEST_F(Provisioning, a_running_cluster_keeps_its_key) {
     const Hosts hosts = running();
     hosts->hosts["h1"].member = false;
