@@ -14,7 +14,7 @@ EventResult on_thin_pools(Stage& stage) {
     Script script(stage);
     if (script.run(admin, "pidof corosync || true").empty()) {
         for (const std::string& node : stage.plan().luns.at("red").replicas) {
-            script.run(node, "vgcreate vg0 /dev/ubd[abc] && lvcreate -T -L 150m vg0/thin");
+            script.run(node, "vgcreate vg0 /dev/ubd[abc] && lvcreate -y -T -L 150m vg0/thin");
         }
         script.run(admin, R"jq(cd /etc/twinsite && jq '
             def on(name): {"rz1-a": "/dev/vg0/\(name)", "rz2-a": "/dev/vg0/\(name)"};
