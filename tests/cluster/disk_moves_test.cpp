@@ -92,7 +92,7 @@ EventResult host_dies_in_move(Stage& stage) {
         script.await(seconds(90), "rosa writes", [&] { return stage.missing_counts({"rosa"}); });
         const bool moved = script.lab()
                                .on(admin, "twinsite " + command.substr(0, command.find(" --yes")) +
-                                              " | grep 'is on'")
+                                              " --dry-run | grep 'is on'")
                                .has_value();
         script.must(said.find(moved ? "is now on" : "stays on its old disk") != std::string::npos,
                     "it named the other disk");
@@ -201,7 +201,7 @@ EventResult vm_changes_site(Stage& stage) {
     // An option that DRBD does not pass to the peer is off: that copy is named, and no other.
     type(script,
          "drbdsetup disk-options 0 --c-min-rate=11M && twinsite sync --yes | tee /tmp/said");
-    script.run(admin, "grep 'adjust red' /tmp/said && ! grep -v 'rz1-a.* red$' /tmp/said");
+    script.run(admin, "grep 'DRBD options of red' /tmp/said && ! grep -v 'rz1-a.* red$' /tmp/said");
     script.run(admin, "twinsite sync && twinsite plan");
     script.must_not_restart();
     return script.done();

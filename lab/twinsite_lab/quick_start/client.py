@@ -80,8 +80,10 @@ class Client:
 
     def lost_rows(self) -> set[int]:
         acknowledged = {commit.number for commit in self.commits.copy()}
-        stored = run(*self.psql(60), input="select n from numbers;", timeout=180).stdout
-        return acknowledged - set(map(int, stored.split()))
+        return acknowledged - self.stored_rows()
+
+    def stored_rows(self) -> set[int]:
+        return set(map(int, run(*self.psql(60), input="select n from numbers;", timeout=180).stdout.split()))
 
     def corruption(self) -> str:
         """What pg_amcheck reports about all tables and indexes; empty if they are intact."""

@@ -53,15 +53,17 @@ class Hosts:
 
     def type(self, start: str) -> None:
         """Runs the page's next command, which begins with START, and shows its output."""
-        line = self.page.take(start)
+        self.run(self.page.take(start))
+
+    def run(self, line: str) -> None:
         print(f"\n{self.admin.name}# {line}", flush=True)
         began = time.monotonic()
         try:
             done = subprocess.run(remote.command(self.admin, line), stdin=subprocess.DEVNULL, timeout=COMMAND_TIMEOUT)
         except subprocess.TimeoutExpired:
-            raise LabError(f'"{start}" did not finish within {COMMAND_TIMEOUT} s') from None
+            raise LabError(f'"{line}" did not finish within {COMMAND_TIMEOUT} s') from None
         if done.returncode != 0:
-            raise LabError(f'"{start}" exited with status {done.returncode}')
+            raise LabError(f'"{line}" exited with status {done.returncode}')
         print(f"({time.monotonic() - began:.0f} s)", flush=True)
 
     def status(self) -> ElementTree.Element:

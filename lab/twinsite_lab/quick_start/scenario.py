@@ -2,6 +2,7 @@
 
 import time
 from collections.abc import Callable
+from functools import partial
 from pathlib import Path
 
 from .. import instances, network, power, remote
@@ -11,6 +12,7 @@ from .census import Census
 from .client import Client, longest_pause
 from .hosts import Hosts, wait_for
 from .image import Image
+from .recovery import Recovery
 
 GUEST = "db"
 VM = f"vm_{GUEST}"
@@ -135,7 +137,7 @@ class Events:
         )  # fmt: skip
 
 
-def run(image: Image, logs: Path, json_file: Path | None) -> None:
+def run(image: Image, logs: Path, json_file: Path | None, recovery: Recovery | None = None) -> None:
     """Runs the scenario on a lab of stock hosts that has just booted. Raises LabError if anything fails."""
     hosts = Hosts(current(), page.Page(page.PATH.read_text()))
     outcomes: list[report.Outcome] = []
@@ -147,7 +149,8 @@ def run(image: Image, logs: Path, json_file: Path | None) -> None:
         with Client(image, network.database_port()) as client, Census(hosts.layout) as census:
             events = Events(hosts, client, census)
             events.first_boot()
-            for event in events.all():
+            backup = [("backup under load", partial(recovery.back_up, hosts, client), False)] if recovery else []
+            for event in [*backup, *events.all()]:
                 outcomes.append(events.measure(*event))
                 print(report.table(outcomes[-1:]), flush=True)
                 require(not outcomes[-1].failures(), "; ".join(outcomes[-1].failures()))

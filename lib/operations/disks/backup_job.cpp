@@ -10,6 +10,7 @@
 #include <twinsite/operations/disks/space.hpp>
 #include <twinsite/operations/domains.hpp>
 #include <twinsite/site/backup_schedule.hpp>
+#include <twinsite/site/domain_edit.hpp>
 
 #include <fmt/format.h>
 
@@ -140,6 +141,11 @@ private:
         backup::Contents contents{topology_.cluster, taken_.front().time, {}};
         for (const Subject::User& user : subject_.users) {
             contents.files[user.vm->name + ".xml"] = TRY(read_file(user.vm->config));
+            // Without it, cloud-init would treat the restored guest as a new instance.
+            const auto seed = env_.path(site::seed_image_path(user.vm->name));
+            if (std::error_code absent; std::filesystem::exists(seed, absent)) {
+                contents.files[seed.filename()] = TRY(read_file(seed, process::largest_message));
+            }
         }
         contents.files["topology.json"] = TRY(read_topology_text(env_));
         contents.images = TRY(storage_.images(subject_, taken_));

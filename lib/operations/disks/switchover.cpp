@@ -75,7 +75,13 @@ Result<Session> session_to_end(Environment& env, const site::DiskMove& move) {
     }
 }
 
-Status record_in_domain(const site::Topology& topology, const site::Vm& vm,
+Status record_in_file(const Environment& env, const std::filesystem::path& file,
+                      const std::string& text) {
+    return deploy::rewrite_with_generation("/" / absolute(file).lexically_relative(env.root), text,
+                                           env.root);
+}
+
+Status record_in_domain(const Environment& env, const site::Topology& topology, const site::Vm& vm,
                         const site::DiskMove& move) {
     const auto before = read_file(vm.config);
     if (!before && before.error().kind == ErrorKind::not_found) {
@@ -93,14 +99,14 @@ Status record_in_domain(const site::Topology& topology, const site::Vm& vm,
     }
     *disk = site::moved_disk(*disk, move, *to.lun, *to.volume);
     TRY(replace_file(vm.config + ".before-move", *before, 0600)); // it has the comments
-    return deploy::rewrite_with_generation(vm.config, site::to_text(domain));
+    return record_in_file(env, vm.config, site::to_text(domain));
 }
 
-Status record_in_topology(const std::string& file, const site::Vm& vm, const site::DiskMove& move) {
-    const std::string before = TRY(read_file(file, 64 * default_file_limit));
+Status record_in_topology(const Environment& env, const site::Vm& vm, const site::DiskMove& move) {
+    const std::string before = TRY(read_topology_text(env));
     const std::string text = TRY(with_moved_disk(before, vm, move));
     const auto loaded = TRY(config::parse_topology(text));
-    return loaded.topology ? deploy::rewrite_with_generation(file, text)
+    return loaded.topology ? record_in_file(env, env.topology_file, text)
                            : fail(ErrorKind::conflict, loaded.findings.front().problem);
 }
 
@@ -294,8 +300,8 @@ Status record_disk_move(Environment& env, const std::string& vm) {
     if (!move || site::ending_of(move->phase, Guest::gone) != site::Ending::complete) {
         return fail(ErrorKind::conflict, "the cluster has no record of a moved disk");
     }
-    TRY(record_in_domain(topology, *known, *move));
-    return record_in_topology(env.topology_file, *known, *move);
+    TRY(record_in_domain(env, topology, *known, *move));
+    return record_in_topology(env, *known, *move);
 }
 
 } // namespace twinsite::operations

@@ -4,6 +4,7 @@
 
 #include <twinsite/backup/mirror_writer.hpp>
 #include <twinsite/backup/store.hpp>
+#include <twinsite/backup/transfer.hpp>
 #include <twinsite/base/file.hpp>
 
 #include <gmock/gmock.h>
@@ -151,6 +152,32 @@ TEST_F(BackupStore, a_difference_on_the_other_replica_counts) {
     EXPECT_EQ(estimates[0].differing_bytes, 0);
     EXPECT_EQ(estimates[1].differing_bytes, 4096);
     EXPECT_FALSE(write_mirror(image, target)) << "nothing replicates between two files";
+}
+
+TEST_F(BackupStore, a_parallel_transfer_stores_each_block_once) {
+    disk.assign(17 * block_size + 512, 'x');
+    disk[3 * block_size] = 'y';
+    disk.replace(0, block_size, block_size, '\0');
+    Transfer transfer{{&session, scratch.write("disk", disk)}, "vda", std::ssize(disk)};
+    transfer.open_source = transfer.open_store = [] { return Session::over("worker", answer); };
+    for (const bool same_host : {true, false}) {
+        transfer.same_host = same_host;
+        std::ranges::for_each(blocks(), remove_file);
+        const Transferred copied = transfer_blocks(transfer, store).value();
+        EXPECT_EQ(copied.new_bytes, 3 * block_size + 512);
+        EXPECT_EQ(blocks().size(), 4U);
+        EXPECT_EQ(restored(store.add({"metro", 5, {copied.image}}, false)->number),
+                  digest_of(disk));
+    }
+    fs::resize_file(transfer.source.path, 9 * block_size);
+    EXPECT_FALSE(transfer_blocks(transfer, store));
+}
+
+TEST_F(BackupStore, readers_share_the_lock_and_exclude_a_writer) {
+    const std::string file = scratch.path() / "lock";
+    EXPECT_TRUE(session.lock_shared(file, {}) && session.lock_shared(file, {}));
+    EXPECT_FALSE(session.lock(file, {}));
+    EXPECT_FALSE(session.lock_shared(folder / "lock", {}));
 }
 
 TEST_F(BackupStore, restores_to_files_without_a_cluster) {

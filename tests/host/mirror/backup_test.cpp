@@ -95,7 +95,8 @@ TEST_F(Backups, each_restores_what_the_disk_held) {
     run(backup + " && twinsite snapshot create rot monday");
     write("/dev/drbd1", 1);
     const std::string second = sum("/dev/drbd1");
-    EXPECT_THAT(run(backup), HasSubstr("Backup 2 of rot: 18 MiB, of which 4 MiB are new."));
+    EXPECT_THAT(run(backup + " --no-base"),
+                HasSubstr("Backup 2 of rot: 18 MiB, of which 4 MiB are new."));
     EXPECT_EQ(run("twinsite backup red --to - 2>/dev/null | md5sum"), second);
     EXPECT_EQ(run(R"(cd /backups/vm-rot; awk '$1 == "disk" { on = $2 == "vda" } on && NF == 1 {
         print "blocks/" substr($1,1,2) "/" $1 }' 000002.manifest | xargs cat | md5sum)"),
@@ -103,7 +104,7 @@ TEST_F(Backups, each_restores_what_the_disk_held) {
         << "as the docs say";
     EXPECT_THAT(run("twinsite snapshot create rot monday", 1), HasSubstr("already"));
 
-    run(fail_over + " && " + restore + " --backup 1");
+    run(fail_over + " && " + restore + " --backup 1", 1);
     EXPECT_EQ(sum("/dev/drbd0"), second) << "without --yes";
     run(restore + " --backup 1 --yes");
     EXPECT_EQ(sum("/dev/drbd0"), first);
@@ -144,6 +145,47 @@ TEST_F(Backups, one_that_fails_leaves_no_snapshot_and_takes_none_of_another_tool
     EXPECT_THAT(run(backup, 1), HasSubstr("% full"));
     EXPECT_FALSE(has_snapshots());
     run("lvs vg0/red+vm.rot+theirs");
+}
+
+TEST_F(Backups, an_increment_reads_what_changed_and_everything_when_in_doubt) {
+    on_thin_pool();
+    const std::string pool = "dmsetup message vg0-thin-tpool 0 ";
+    // The last block, of 2 MiB, shares a chunk with DRBD's metadata and may count as changed.
+    const std::vector<std::pair<std::string, std::string>> cases{
+        {"true", "Read 14 MiB"},
+        {"dd if=/dev/urandom of=/dev/drbd1 bs=512 seek=9000 count=1 oflag=direct", "Read [46] MiB"},
+        {"drbdadm disconnect red; blkdiscard -f -z -l 1M /dev/drbd1; drbdadm connect red; drbdadm "
+         "wait-sync red",
+         "Read [46] MiB"},
+        {"rm /backups/vm-rot/000003.manifest", "Read 14 MiB"},
+        {"find /backups -size 4M -delete", "Read 1[24] MiB"},
+        {"lvchange -p rw --select origin=red", "Read 14 MiB"},
+        {pool + "reserve_metadata_snap", "Read 18 MiB"}};
+    for (const auto& [change, read] : cases) {
+        EXPECT_THAT(run(change + " && " + backup), ::testing::ContainsRegex(read)) << change;
+        EXPECT_EQ(run(restore + " --to - --yes 2>/dev/null | md5sum"), sum("/dev/drbd1")) << change;
+    }
+    run(pool + "release_metadata_snap");
+    EXPECT_EQ(run("lvs --noheadings --select origin=red | wc -l"), "1\n");
+}
+
+/// The recipes of docs/admin/backup.md.
+TEST_F(Backups, a_single_file_comes_back_from_restic) {
+    on_thin_pool();
+    EXPECT_THAT(
+        run(R"(set -e; cd $(mktemp -d); mkdir -p files/etc part; echo payroll >files/etc/motd
+        truncate -s 9M disk; echo 2048 | sfdisk disk; mkfs.ext4 -d files -E offset=1048576 disk 8M
+        dd if=disk of=/dev/drbd1 bs=1M oflag=direct; twinsite backup rot --to /backups
+        export RESTIC_REPOSITORY=$PWD/repository RESTIC_PASSWORD=example; restic init
+        for dir in /backups/*/; do flock --shared $dir/lock restic backup $dir; done
+        rm -r /backups /etc/twinsite; unset CIB_file
+        restic restore latest --path /backups/vm-rot --target ./offsite
+        twinsite restore rot --from ./offsite/backups --to ./rot.raw --yes
+        twinsite restore rot --from ./offsite/backups --to ./rot.qcow2 --yes
+        qemu-img compare rot.raw rot.qcow2; sfdisk --list rot.raw | grep ' 2048 '; modprobe loop
+        mount -o loop,nodev,nosuid,offset=$((2048 * 512)) rot.raw part; cat part/etc/motd
+        umount part)"),
+        HasSubstr("payroll"));
 }
 
 TEST_F(Backups, a_snapshot_that_overflows_is_used_for_nothing) {

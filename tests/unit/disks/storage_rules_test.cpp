@@ -3,6 +3,8 @@
 
 #include <twinsite/backup/snapshot.hpp>
 #include <twinsite/deploy/disk_preparation.hpp>
+#include <twinsite/deploy/lvm_filter.hpp>
+#include <twinsite/site/backup_schedule.hpp>
 
 #include <fmt/format.h>
 #include <gtest/gtest.h>
@@ -102,6 +104,48 @@ TEST_F(StorageRules, samples_prove_nothing) {
     EXPECT_EQ(action(), Preparation::check_start);
     survey.joining = {volume().device};
     EXPECT_EQ(action(), Preparation::demand_zeros);
+}
+
+TEST_F(StorageRules, data_without_a_signature_is_erased_only_if_the_disk_is_named) {
+    disk().blank = false;
+    EXPECT_EQ(action(), Preparation::demand_zeros);
+    survey.named = {"rz1-a:/dev/vg0/red"};
+    EXPECT_EQ(action(), Preparation::clear_start);
+}
+
+TEST_F(StorageRules, the_host_does_not_scan_the_disks_of_guests) {
+    topology.luns.resize(1);
+    const auto settings = [](const std::string& rules) {
+        return "devices {\n\tglobal_filter=[" + rules + "]\n\tscan_lvs=0\n}\n";
+    };
+    const std::string stock = settings(R"("a|.*|")");
+    const std::string mirror = R"("r|^/dev/drbd0(p[0-9]+)?$|")";
+    EXPECT_EQ(check_lvm_filter(topology, "rz1-a", stock).size(), 1U);
+    EXPECT_TRUE(check_lvm_filter(topology, "rz1-a", stock + "use_devicesfile=1").empty());
+    EXPECT_TRUE(check_lvm_filter(topology, "rz1-a", settings(mirror)).empty());
+    EXPECT_FALSE(with_lvm_filter(topology, "rz1-a", settings(R"("r|zd|")"), "")) << "not ours";
+    const std::string file = with_lvm_filter(topology, "rz1-a", stock, "local {}").value();
+    EXPECT_EQ(file,
+              "local {}\ndevices { global_filter = [ " + mirror + " ] } # managed by twinsite\n");
+    std::string& backing = topology.luns[0].volumes[0].replicas[0].disk;
+    backing = "/dev/sdb";
+    EXPECT_FALSE(with_lvm_filter(topology, "rz1-a", settings(mirror), file));
+    EXPECT_EQ(check_lvm_filter(topology, "rz1-a", settings(mirror)).size(), 1U);
+    backing = "/dev/disk/by-id/wwn-1";
+    EXPECT_NE(with_lvm_filter(topology, "rz1-a", settings(mirror), file)
+                  .value()
+                  .find(R"(, "r|^/dev/disk/by-id/wwn-1(-part[0-9]+)?$|" ])"),
+              std::string::npos);
+}
+
+TEST(BackupTimes, follow_the_local_clock) {
+    constexpr std::int64_t hour = 3600;
+    constexpr std::int64_t monday = 1'793'577'600; // 2026-11-02 00:00 UTC
+    EXPECT_EQ(site::last_due_time({}, monday + hour, hour), monday + hour);
+    EXPECT_EQ(site::last_due_time({}, monday + hour - 1, hour), monday - 23 * hour);
+    EXPECT_EQ(site::last_due_time({.at = "08:30", .every_hours = 6}, monday + 3 * hour, 0),
+              monday + 5 * hour / 2);
+    EXPECT_EQ(site::last_due_time({.every_hours = 168}, monday + 99 * hour, 0), monday - 22 * hour);
 }
 
 TEST_F(StorageRules, only_named_or_tagged_disks_without_metadata_are_erased) {
