@@ -7,14 +7,16 @@ import os
 import shutil
 import signal
 import sys
+import tempfile
 import time
 from pathlib import Path
 from xml.etree import ElementTree
 
-from . import bmc, files, instances, keeper, machine, network, pdu, power, programs, remote, root, witness
+from . import bmc, files, instances, keeper, machine, network, pdu, power, programs, remote, root, used_disk, witness
 from . import node as nodes
 from .layout import CACHE, COMMAND, INSTALLED, NETWORKS, NODE_MIB, SOURCE, STATE, STOCK, LabError, Layout, current
 from .quick_start import image, scenario
+from .quick_start.recovery import Recovery
 from .real_guest import RealGuests
 
 LAB_MIB = 4096  # four nodes, or two compilers
@@ -112,6 +114,10 @@ def up(arguments):
     remote.make_keys()
     real = arguments.guest_image and RealGuests(arguments.guest_image, arguments.guest_vm or list(layout.vms), arguments.guest_mib)
     files.make_disks(layout, arguments.empty, real, arguments.instance_sectors)
+    if arguments.empty and not arguments.blank:
+        for node in layout.nodes.values():
+            for name in node.disks:
+                used_disk.soil(STATE / "disks" / f"{node.name}-{name}.img")
     files.lay_out_etc(layout, twinsite, arguments.empty, real)
     files.lay_out_nodes(layout)
     for node in layout.nodes.values():
@@ -152,7 +158,13 @@ def quick_start(arguments: argparse.Namespace) -> None:
     hosts.owner = 0 if arguments.keep else os.getpid()
     try:
         up(hosts)
-        scenario.run(guest, arguments.logs, arguments.json)
+        with tempfile.TemporaryDirectory(dir="/var/tmp") as storage:
+            recovery = Recovery(Path(storage)) if arguments.restore else None
+            scenario.run(guest, arguments.logs, arguments.json, recovery)
+            if recovery:
+                down()
+                up(hosts)
+                recovery.restore(guest)
     finally:
         if not arguments.keep:
             down()
@@ -386,7 +398,8 @@ def parser():
     command.add_argument("--guest-mib", type=int, default=256, help="their memory")
     command.add_argument("--bare", action="store_true", help="a cluster without resources")
     command.add_argument("--empty", action="store_true",
-                         help="machines with packages and empty disks, for `twinsite deploy` on the first")
+                         help="machines with packages and used disks, for `twinsite deploy` on the first")
+    command.add_argument("--blank", action="store_true", help="with --empty: new disks instead of used ones")
     command.add_argument("--systemd", action="store_true",
                          help="like --empty, but they boot with systemd and run what Debian's packages enable")
     command.add_argument("--stock", action="store_true",
@@ -399,6 +412,7 @@ def parser():
     command.add_argument("--suite", default=os.environ.get("TWINSITE_SUITE"), help="Debian release of the nodes, as for up")
     command.add_argument("--json", type=Path, help="write the results to this file")
     command.add_argument("--logs", type=Path, default=CACHE / "failed-quick-start", help="directory for the logs of a failed run")
+    command.add_argument("--restore", action="store_true", help="also back up the guest and restore it into a new lab")
     command.add_argument("--keep", action="store_true", help="leave the lab running afterwards")
     add("instances", lambda arguments: instances.require_single(current()), "fail if a guest has more than one qemu process")
     command = add("check", check, "whether a lab can come up here")

@@ -34,11 +34,12 @@ mkdir -p /tmp/etcd /lab/own/orders
 members=$(for port in $PORTS; do printf 'etcd%s=http://127.0.0.1:1%s,' $port $port; done)
 for port in $PORTS; do
     while :; do
-        [ ! -e /tmp/etcd/unrelated ] || members=etcd$port=http://127.0.0.1:1$port
+        peers=${members%,}
+        [ ! -e /tmp/etcd/unrelated ] || peers=etcd$port=http://127.0.0.1:1$port
         GOMAXPROCS=1 /lab/own/etcd --name etcd$port --data-dir /tmp/etcd/$port --quota-backend-bytes 16777216 \
             --listen-client-urls http://$ADDRESS:$port --advertise-client-urls http://$ADDRESS:$port \
             --listen-peer-urls http://127.0.0.1:1$port --initial-advertise-peer-urls http://127.0.0.1:1$port \
-            --initial-cluster "${members%,}"
+            --initial-cluster "$peers"
         sleep 1
     done &
 done

@@ -44,8 +44,13 @@ twinsite_scenarios(site_actions LABEL scenarios TIMEOUT 1800 SOURCES site_action
 twinsite_scenarios(takeover LABEL scenarios TIMEOUT 1200 SOURCES takeover_test.cpp)
 twinsite_scenarios(vm_migration LABEL scenarios TIMEOUT 2400 SOURCES vm_migration_test.cpp)
 twinsite_scenarios(volumes LABEL scenarios TIMEOUT 2400 SOURCES volumes_test.cpp)
-add_test(NAME cluster.quick_start COMMAND ${PROJECT_SOURCE_DIR}/lab/lab quick-start --build ${PROJECT_BINARY_DIR})
+add_test(NAME cluster.quick_start COMMAND ${PROJECT_SOURCE_DIR}/lab/lab quick-start --restore --build ${PROJECT_BINARY_DIR})
 set_tests_properties(cluster.quick_start PROPERTIES LABELS scenarios TIMEOUT 5400 RUN_SERIAL TRUE)
+foreach(pool thick thin)
+  add_test(NAME cluster.storage_${pool} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/storage/run ${pool})
+  set_tests_properties(cluster.storage_${pool} PROPERTIES LABELS scenarios TIMEOUT 3600 RUN_SERIAL TRUE
+                                                          ENVIRONMENT TWINSITE_BUILD=${PROJECT_BINARY_DIR})
+endforeach()
 
 # Wants Debian packages: `./run upgrade`.
 twinsite_scenarios(upgrade LABEL upgrade TIMEOUT 3600 SOURCES upgrade_test.cpp)

@@ -107,7 +107,7 @@ EventResult partition_while_a_lun_is_away(Stage& stage) {
     drill.eventually("rz2-a", regain_witness);
     drill.must(drill.lab().join(), "repair");
     drill.eventually("rz1-a", "twinsite apply --yes");
-    return drill.finish({"rz2-a"}, all_guests);
+    return drill.finish({}, all_guests);
 }
 
 /// The node keeps its iSCSI connection, and its PDU does not respond.
@@ -218,6 +218,30 @@ INSTANTIATE_TEST_SUITE_P(
         Event{"away_without_witness", "a LUN is away on a node without the witness in a partition",
               partition_while_a_lun_is_away}),
     id_of);
+
+/// The three members become three clusters, and an interruption makes one site try another URL.
+EventResult unrelated_witnesses(Stage& stage) {
+    Drill drill(stage);
+    drill.run("witness", "rm -r /tmp/etcd/* && touch /tmp/etcd/unrelated && pkill -KILL -x etcd");
+    drill.all_count(seconds(10));
+    drill.must(drill.lab().cut({"witness", "rz2"}), "disconnect the witness");
+    drill.all_count(seconds(4));
+    drill.must(drill.lab().join({"witness"}), "reconnect the witness");
+    for (const char* node : {"rz1-a", "rz2-a"}) {
+        drill.eventually(node, "twinsite --output json status | grep 'belong to one etcd cluster'");
+    }
+    drill.must(drill.lab().cut(), "partition");
+    drill.stay_down(all_guests, seconds(25));
+    drill.must(drill.lab().join(), "repair");
+    drill.run("witness", "rm -r /tmp/etcd/* && pkill -KILL -x etcd");
+    return drill.finish(stage.plan().node_names, all_guests);
+}
+
+TEST(SecondFaultWitness, unrelated_etcd_clusters_are_refused) {
+    LabSession::choose("topology.json", {"--arbitrated", "--etcd-members", "3"});
+    play({"unrelated_etcd", "the URLs belong to different etcd clusters", unrelated_witnesses});
+    LabSession::end();
+}
 
 TEST(SecondFaultMajority, a_node_with_a_hung_controller_self_fences_in_time) {
     LabSession::choose("topology.json", {"--majority", "--default-timeouts"});
