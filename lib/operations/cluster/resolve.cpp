@@ -193,6 +193,13 @@ Status reconnect_copy(Environment& env, const site::Topology& topology, const si
 /// With --wait, also until COPY is up to date.
 Status wait_until_resolved(Environment& env, const JudgedCopy& copy) {
     const site::Resolution& its = copy.resolution;
+    // Without ssh between the nodes, scripts run the command here first and then on the survivor.
+    if (!its.elsewhere.empty() && its.verdict == site::Verdict::discard_this && !env.options.wait) {
+        env.reporter.warning(fmt::format("The split brain of {} remains until the same command has "
+                                         "run on the other copy's node.",
+                                         its.lun));
+        return {};
+    }
     // DRBD retries a connection every 10 s by default.
     const auto timeout = env.options.wait.value_or(std::chrono::seconds(25));
     bool connected = false;

@@ -264,6 +264,16 @@ TEST(ClusterOperations, resolve_does_not_report_success_with_one_side_unreachabl
     EXPECT_THAT(model.reporter.text, HasSubstr("on rz1-a: twinsite resolve red --keep rz2 --yes"));
 }
 
+TEST(ClusterOperations, resolve_works_without_ssh_on_one_side_after_the_other) {
+    ClusterModel model;
+    for (const char* other : {"rz2-a", "rz1-a"}) {
+        model.nodes.unreachable = {other};
+        EXPECT_EQ(model.error_of(ResolveRequest{{"red"}, "rz2"}), "");
+    }
+    EXPECT_TRUE(model.connected());
+    EXPECT_THAT(model.reporter.text, HasSubstr("remains until the same command has run"));
+}
+
 TEST(ClusterOperations, resolve_changes_neither_copy_if_one_side_refuses) {
     for (const std::string reason :
          {"demote it first", "is not up to date", "choose with --keep"}) {
