@@ -49,7 +49,7 @@ EventResult nodes_join(Stage& stage) {
 
 class Deploy : public ::testing::Test {
 protected:
-    static void SetUpTestSuite() { LabSession::choose("topology.json", {"--empty"}); }
+    static void SetUpTestSuite() { LabSession::choose("topology.json", {"--empty", "--blank"}); }
 };
 
 TEST_F(Deploy, empty_machines_become_a_cluster) {
@@ -93,6 +93,10 @@ EventResult pools_are_made(Stage& stage) {
     type(script, "twinsite sync --yes");
     script.run(first, "twinsite --output json check --live | "
                       "jq -en 'input.findings | all(.code != \"configuration-differs\")'");
+    script.run("rz2-b", "echo '// not synchronized' >>/etc/twinsite/topology.json");
+    must_be_refused(script, "sync", "on rz2-b was edited");
+    type(script, "twinsite sync --force --yes");
+    script.run("rz2-b", "grep -r 'not synchronized' /var/lib/twinsite/earlier");
     // As after a run that was killed when the files were written: the engines have other values.
     script.run(first, "corosync-cmapctl -s totem.token u32 9999 && "
                       "drbdsetup disk-options $(drbdadm sh-minor red) --c-max-rate=11M");

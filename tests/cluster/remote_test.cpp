@@ -212,7 +212,7 @@ EventResult one_site_takes_over(Stage& stage) {
 
 class RemoteFromEmpty : public ::testing::Test {
 protected:
-    static void SetUpTestSuite() { LabSession::choose("remote.json", {"--empty"}); }
+    static void SetUpTestSuite() { LabSession::choose("remote.json", {"--empty", "--blank"}); }
     static void TearDownTestSuite() { LabSession::end(); }
 };
 

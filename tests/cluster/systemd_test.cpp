@@ -64,7 +64,7 @@ EventResult arbiter_hangs(Stage& stage) {
 }
 
 TEST(Systemd, new_machines_become_a_cluster_and_one_reboots) {
-    LabSession::choose("topology.json", {"--systemd", "--arbitrated"});
+    LabSession::choose("topology.json", {"--systemd", "--blank", "--arbitrated"});
     play({"deploy", "in place of Debian's sample clusters", deployed});
     if (!HasFailure()) {
         play({"reboot", "a storage host reboots, and nobody has drained it", reboot_without_drain});

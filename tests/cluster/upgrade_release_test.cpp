@@ -146,8 +146,8 @@ TEST(ReleaseUpgrade, loses_no_write_and_survives_a_failover_between_versions) {
     ASSERT_FALSE(documented_commands(final_section).empty());
     ASSERT_TRUE(fs::is_directory(packages_in("TWINSITE_OLD_PACKAGES")));
     ASSERT_TRUE(fs::is_directory(packages_in("TWINSITE_NEW_PACKAGES")));
-    LabSession::choose("topology.json",
-                       {"--empty", "--packages", packages_in("TWINSITE_OLD_PACKAGES").string()});
+    LabSession::choose("topology.json", {"--empty", "--blank", "--packages",
+                                         packages_in("TWINSITE_OLD_PACKAGES").string()});
     play({"old-release", "the previous release deploys the cluster", deploy_old_release});
     ASSERT_FALSE(HasFailure()); // a failed event destroys the lab
     std::string why;
