@@ -136,10 +136,11 @@ Asker Arbiter::asker() const {
 }
 
 Presence Arbiter::presence() const {
-    Presence presence{boot_, ring_, members_, adapters_.device.quorate()};
+    Presence presence{boot_, ring_, members_, adapters_.device.quorate(), local_activity()};
     const auto age = adapters_.clock.now() - ring_since_;
-    if (!gone_since_.empty() || age < stable_after) {
-        presence.activity = local_activity();
+    if (gone_since_.empty() && age >= stable_after) {
+        presence.activity.vms.clear(); // Pacemaker knows them all
+    } else {
         presence.activity.settled = presence.activity.known && age >= actions_begun_after;
     }
     return presence;

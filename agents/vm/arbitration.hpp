@@ -11,7 +11,7 @@ namespace twinsite::vm {
 
 /// Performs ACT, the action of REQUEST. A start first waits until no other host has the VM.
 ocf::Outcome with_arbitration(const ocf::Request& request, const auto& act) {
-    if (request.unrecorded || !request.is_from_pacemaker() || !arbiter::is_in_charge()) {
+    if (request.unrecorded || !arbiter::is_in_charge()) {
         return act();
     }
     const arbiter::LocalActivity activity;
@@ -20,13 +20,13 @@ ocf::Outcome with_arbitration(const ocf::Request& request, const auto& act) {
             log::warning("{}", marked.error().message);
         }
     };
-    if (request.action == "start") {
+    if (request.action == "start" && request.is_from_pacemaker()) {
         SystemClock clock;
         if (const auto claimed = activity.claim_vm(request.resource(), clock, request.deadline);
             !claimed) {
             return ocf::Outcome::of(ocf::ExitCode::error, claimed.error().message);
         }
-    } else if (request.action == "migrate_from") {
+    } else if (request.action == "start" || request.action == "migrate_from") {
         mark(true);
     }
     ocf::Outcome outcome = act();

@@ -44,9 +44,9 @@ std::string other_host_of(const Hosts& hosts, const Standing& here, const Witnes
             continue;
         }
         const Presence* report = reporting_presence(seen, host);
-        if (report != nullptr
-                ? report->activity.vms.contains(vm)
-                : stragglers.contains(host) && site_is_led_here(hosts, here, seen, host)) {
+        const bool complete = report != nullptr && report->activity.settled;
+        if ((report != nullptr && report->activity.vms.contains(vm)) ||
+            (!complete && stragglers.contains(host) && site_is_led_here(hosts, here, seen, host))) {
             return host;
         }
     }

@@ -62,7 +62,17 @@ Verdict may_promote(const Hosts& hosts, const Standing& here, const Decision& de
         return {Proof::given, fmt::format("{} has released the LUN", parted.peer)};
     }
     if (parted.home != site) {
-        return {Proof::refused, fmt::format("{} is not confirmed down", parted.peer)};
+        // A peer that has rebooted is alive, but cannot promote its replica. The home site asks
+        // first.
+        const auto peer = seen.present.find(parted.peer);
+        const bool released = peer != seen.present.end() && peer->second.activity.known &&
+                              !peer->second.activity.luns.contains(parted.lun) &&
+                              parted.lost_for >= notice + 3 * head_start;
+        return released
+                   ? Verdict{Proof::given,
+                             fmt::format("{} does not serve the LUN and had no unreplicated writes",
+                                         parted.peer)}
+                   : Verdict{Proof::refused, fmt::format("{} is not confirmed down", parted.peer)};
     }
     return parted.lost_for < notice + head_start
                ? Verdict{Proof::not_yet,

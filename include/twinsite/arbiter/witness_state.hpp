@@ -41,10 +41,10 @@ struct Entry {
     std::int64_t revision = 0;
 };
 
-/// What is active on a host. Reported only while hosts are missing or have recently joined.
+/// What is active on a host. VMs are listed only while hosts are missing or have recently joined.
 struct Activity {
     bool known = false;
-    /// The membership is old enough that actions scheduled in the previous one have begun.
+    /// The lists are complete, including actions that were scheduled in the previous membership.
     bool settled = false;
     Names vms{};
     Names luns{}; ///< promoted
