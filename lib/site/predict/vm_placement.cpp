@@ -101,7 +101,7 @@ void VmPlacement::place(const std::vector<std::size_t>& group) {
     std::vector<std::size_t> starting;
     for (const std::size_t at : group) {
         const std::string& host = outcome_.vms[at].from;
-        if (!partitions_.alive(host)) {
+        if (!partitions_.alive(host) || is_stranded(at)) {
             starting.push_back(at);
         } else if (partitions_.quorate(host) && !stays(at)) {
             moving.push_back(at);
@@ -118,6 +118,16 @@ void VmPlacement::place(const std::vector<std::size_t>& group) {
                                                "{}: Pacemaker may choose different ones to stop.",
                                                topology_.vms[group.front()].priority));
     }
+}
+
+/// Under arbitrated, its own partition stops such a VM, and the other one then starts it.
+bool VmPlacement::is_stranded(std::size_t at) const {
+    const std::string& host = outcome_.vms[at].from;
+    if (topology_.policy.isolation != Isolation::arbitrated || !partitions_.alive(host)) {
+        return false;
+    }
+    const std::string_view storage = storage_of(topology_.vms[at]);
+    return !storage.empty() && !partitions_.together(host, storage);
 }
 
 /// Without quorum nothing is started, stopped or moved.
@@ -219,7 +229,9 @@ void VmPlacement::start(std::size_t at) {
                                   vm.memory_mib, host.empty() ? ", even when nothing fails" : ""));
     }
     settle(at, VmFate::restarts, better,
-           host.empty() ? "capacity is now available" : fmt::format("{} has failed", host));
+           is_stranded(at) ? "its LUN moves to the other partition once the VM has stopped"
+           : host.empty()  ? "capacity is now available"
+                           : fmt::format("{} has failed", host));
 }
 
 std::string VmPlacement::why_it_cannot_start(std::size_t at, std::string_view storage) {
@@ -231,7 +243,8 @@ std::string VmPlacement::why_it_cannot_start(std::size_t at, std::string_view st
         return "the side with its LUN has no quorum";
     }
     const std::string& host = outcome_.vms[at].from;
-    if (!host.empty() && partitions_.standing(storage, host) == Standing::unproven) {
+    if (!host.empty() && !is_stranded(at) &&
+        partitions_.standing(storage, host) == Standing::unproven) {
         outcome_.needs_go_live = true;
         return fmt::format("{} is not confirmed as fenced", host);
     }

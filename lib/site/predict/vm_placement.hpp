@@ -32,6 +32,7 @@ private:
     bool contested_ = false; ///< somebody of the priority at hand found a host full
 
     void place(const std::vector<std::size_t>& group);
+    [[nodiscard]] bool is_stranded(std::size_t at) const;
     void hold_still(std::size_t at);
     [[nodiscard]] bool stays(std::size_t at);
     void move(std::size_t at);

@@ -4,6 +4,7 @@
 #include "lib/site/predict/vm_placement.hpp"
 
 #include <twinsite/base/text.hpp>
+#include <twinsite/site/times.hpp>
 #include <twinsite/site/what_if.hpp>
 
 #include <fmt/format.h>
@@ -32,6 +33,9 @@ public:
         }
         VmPlacement(topology_, partitions_, outcome_).run();
         doubt_bmcs();
+        if (topology_.policy.isolation == Isolation::arbitrated) {
+            remark_on_order();
+        }
         return std::move(outcome_);
     }
 
@@ -41,6 +45,34 @@ private:
     Partitions partitions_;
     std::unordered_map<std::string_view, std::string> site_of_;
     Outcome outcome_;
+
+    /// The outcome is that of hosts failing first, then sites, then the link.
+    void remark_on_order() {
+        std::vector<std::string> moved;
+        for (const LunOutcome& lun : outcome_.luns) {
+            if (lun.fate == LunFate::moves) {
+                moved.push_back(lun.lun);
+            }
+        }
+        if (failure_.link && !moved.empty()) {
+            outcome_.remarks.push_back(
+                fmt::format("If the link fails first, the failed side has unreplicated writes: "
+                            "there is no failover of {} without \"twinsite go-live\".",
+                            join(moved, ", ")));
+        }
+        const auto lost = std::ranges::count_if(
+            topology_.nodes, [&](const Node& node) { return !partitions_.alive(node.name); });
+        const bool is_majority = std::ranges::all_of(topology_.sites, [&](const std::string& site) {
+            return lost > std::ranges::count(topology_.nodes, site, &Node::site);
+        });
+        if (is_majority && lost < std::ssize(topology_.nodes)) {
+            const Times bounds = times(topology_);
+            outcome_.remarks.push_back(fmt::format(
+                "If all {} hosts fail within {} s, none of them shut down cleanly or fenced, they "
+                "could still have quorum: the others self-fence and wait for \"twinsite go-live\".",
+                lost, (bounds.noticed_ms() + bounds.gone_dead_ms() + 999) / 1'000));
+        }
+    }
 
     /// A node that crashed still has power for its BMC.
     void doubt_bmcs() {
