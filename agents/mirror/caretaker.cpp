@@ -177,8 +177,7 @@ std::vector<std::string> LocalCaretaker::look_after(const Observation& seen, con
     trouble_ = Trouble::other;
     const Options options = noted_options();
     std::vector<std::string> warnings{
-        pool_warning(options, seen, deadline), link_warning(seen),
-        behind_warning(options, seen, deadline),
+        pool_warning(options, seen, deadline), behind_warning(options, seen, deadline),
         keep_handler_file(seen, resource_, folders_, runner_, deadline.within(clock_, timeout))};
     tell_users(seen, warnings.front());
     const auto loaded = memory_.load();

@@ -129,7 +129,6 @@ private:
     std::string pool_warning(const Options& options, const Observation& seen,
                              const Deadline& deadline) const;
     [[nodiscard]] std::string judge(const std::string& disk, const block::PoolFill& pool) const;
-    std::string link_warning(const Observation& seen) const;
     void tell_users(const Observation& seen, const std::string& pool);
     std::string behind_warning(const Options& options, const Observation& seen,
                                const Deadline& deadline);

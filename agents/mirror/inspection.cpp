@@ -168,18 +168,6 @@ void LocalCaretaker::tell_users(const Observation& seen, const std::string& pool
     }
 }
 
-/// Both sides see it; see left_to_peer() for why only one shows it.
-std::string LocalCaretaker::link_warning(const Observation& seen) const {
-    if (seen.role != Role::primary) {
-        return {};
-    }
-    const auto link = read_link(folders_, resource_);
-    return link.state == "flapping"
-               ? fmt::format("the replication link is flapping: lost {} times in ten minutes",
-                             printable(link.losses))
-               : std::string();
-}
-
 std::string LocalCaretaker::behind_warning(const Options& options, const Observation& seen,
                                            const Deadline& deadline) {
     if (options.protocol != "A" || seen.role != Role::primary) {

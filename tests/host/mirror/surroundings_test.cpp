@@ -38,10 +38,9 @@ TEST_F(Surroundings, a_lost_link_is_told_at_once_and_a_flapping_one_is_called_so
         ASSERT_TRUE(Pair::wait_for("ds:UpToDate/UpToDate")) << Pair::state();
     }
     EXPECT_TRUE(eventually([] { return link().starts_with("flapping 3"); })) << link();
-    expect("monitor", 0); // the promoted side shows it
+    expect("monitor", 0);
     expect("promote", 0);
-    EXPECT_TRUE(monitor_says("link is flapping: lost 3 times"));
-    expect("monitor", 191);
+    expect("monitor", 8); // only the attribute reports it
     expect("demote", 0);
     EXPECT_TRUE(eventually([] {
         return attributes().find("--name=mirror-link-red --update=flapping") != std::string::npos;

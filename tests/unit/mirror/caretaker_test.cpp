@@ -401,13 +401,13 @@ TEST_F(CaretakerOfRed, an_accepted_loss_is_accepted_once) {
               "attrd_updater --quiet --name=mirror-accept-loss-red --delete");
 }
 
-TEST_F(CaretakerOfRed, a_flapping_link_is_shown) {
+TEST_F(CaretakerOfRed, a_link_that_is_up_after_flapping_does_not_degrade_the_monitor) {
     const auto promoted = testing::FakeMirror::connected(Role::primary);
     static_cast<void>(scratch.write("run/red.link", "lost 1 5 17.1000.2\n"));
     EXPECT_EQ(look(promoted), "");
     static_cast<void>(scratch.write("run/red.link", "flapping 4 5 17.1000.9\n"));
-    EXPECT_THAT(look(promoted), HasSubstr("flapping: lost 4 times"));
-    EXPECT_EQ(look(whole()), "") << "the promoted side shows it";
+    EXPECT_EQ(look(promoted), "") << "the node attribute reports it";
+    EXPECT_EQ(look(whole()), "");
 }
 
 TEST_F(CaretakerOfRed, a_split_brain_that_follows_another_trouble_is_told_anew_once) {
