@@ -123,6 +123,7 @@ TEST_F(Majority, the_witness_is_reached_and_pacemaker_can_be_stopped) {
     await("corosync-qdevice-tool -sv | grep 'TLS active:.*Yes'");
     type("corosync-quorumtool -v 9");
     await("journalctl -u sbd | grep 'Servant pcmk is healthy'");
+    type("systemctl is-active twinsite-watchdog; grep -x sbd /run/twinsite/watchdog");
     // Twice the watchdog's time: a reset would be the end of this program.
     type("systemctl stop pacemaker; sleep 20; systemctl is-active sbd");
 }
@@ -168,6 +169,20 @@ TEST_F(Arbitrated, the_arbiter_votes_before_pacemaker_starts_and_is_replaced_whe
             systemctl restart twinsite-arbiter)");
     EXPECT_THAT(type("twinsite status | grep 'the witness IS UNREACHABLE'"),
                 ::testing::HasSubstr("certificate"));
+
+    // With quorum, the watchdog daemon is replaced without disturbing Pacemaker.
+    type("grep -x /dev/watchdog1 /run/twinsite/watchdog; corosync-quorumtool -v 9");
+    await("! grep -x 0 /run/twinsite/watchdog");
+    const std::string pacemaker = type("pidof pacemakerd");
+    type("systemctl kill -s STOP twinsite-watchdog; sleep 12; systemctl is-active "
+         "twinsite-watchdog");
+    EXPECT_EQ(type("pidof pacemakerd"), pacemaker);
+    // A reset would be the end of this program.
+    type("systemctl stop corosync; sleep 12; test ! -e /run/twinsite/watchdog");
+
+    type("sed -i s,/dev/watchdog1,/dev/null, /etc/twinsite/topology.json; ! systemctl start "
+         "pacemaker");
+    type("journalctl -u twinsite-watchdog | grep 'not a watchdog device'; ! pidof pacemakerd");
 }
 
 } // namespace

@@ -4,6 +4,7 @@
 #include "tests/support/scratch_directory.hpp"
 
 #include <twinsite/base/file.hpp>
+#include <twinsite/http/client.hpp>
 #include <twinsite/process/command.hpp>
 #include <twinsite/witness/witness.hpp>
 
@@ -33,6 +34,15 @@ protected:
         auto witness = open(access, clock);
         EXPECT_TRUE(witness) << (witness ? "" : witness.error().message);
         return witness ? std::move(*witness) : nullptr;
+    }
+    /// The first error that is not due to etcd still starting.
+    std::string refusal_of(const Access& access, const EtcdServer& server) {
+        Status renewed;
+        poll_until(clock, within(20'000), Milliseconds(100), [&] {
+            renewed = opened(access)->renew_lease(Milliseconds(8'000), within(3'000));
+            return server.ended() || renewed || renewed.error().kind != ErrorKind::unreachable;
+        });
+        return renewed ? "" : renewed.error().message;
     }
     bool comes(Witness& witness, const EtcdServer& server) {
         return poll_until(clock, within(20'000), Milliseconds(50), [&] {
@@ -97,7 +107,7 @@ TEST_F(WitnessTroubles, one_of_three_members_may_end) {
                                options.back().peer_port);
     }
     std::vector<std::unique_ptr<EtcdServer>> servers;
-    Access access{.cluster = "test"};
+    Access access{.cluster = "test", .client = "a1"};
     for (EtcdOptions& each : options) {
         each.members = members;
         servers.push_back(std::make_unique<EtcdServer>(scratch.path(), each));
@@ -158,10 +168,10 @@ protected:
                  "-days", "2", "-subj", "/CN=" + name, "-keyout", in(name + ".key"), "-out",
                  in(name + ".pem")});
     }
-    void certificate(const std::string& name, const std::string& authority) const {
+    void certificate(const std::string& name, const std::string& authority,
+                     const std::string& usage = "serverAuth, clientAuth") const {
         const auto extensions = scratch.write(
-            name + ".ext",
-            "subjectAltName = IP:127.0.0.1\nextendedKeyUsage = serverAuth, clientAuth\n");
+            name + ".ext", "subjectAltName = IP:127.0.0.1\nextendedKeyUsage = " + usage + "\n");
         openssl({"req", "-new", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes",
                  "-subj", "/CN=" + name, "-keyout", in(name + ".key"), "-out", in(name + ".csr")});
         openssl({"x509", "-req", "-in", in(name + ".csr"), "-CA", in(authority + ".pem"), "-CAkey",
@@ -211,6 +221,75 @@ TEST_F(WitnessWithTls, only_hosts_with_its_authority_s_certificate_are_let_in) {
     Access lost = right;
     lost.key_file = in("nowhere.key");
     EXPECT_THAT(refusal(lost), HasSubstr("nowhere.key"));
+}
+
+TEST_F(WitnessTroubles, unrelated_clusters_are_refused) {
+    EtcdServer one(scratch.path(), {.name = "one"});
+    EtcdServer two(scratch.path(), {.name = "two"});
+    for (const EtcdServer* server : {&one, &two}) {
+        ASSERT_TRUE(comes(*opened({.urls = {server->url()}, .cluster = "test"}), *server));
+    }
+    SKIP_WITHOUT(one)
+    const std::string down = fmt::format("http://127.0.0.1:{}", testing::free_port());
+    const auto with = [&](std::vector<std::string> urls) {
+        return refusal_of({.urls = std::move(urls), .cluster = "test", .client = "a1"}, one);
+    };
+    EXPECT_THAT(with({one.url(), down, two.url()}), HasSubstr("must belong to one etcd cluster"));
+    EXPECT_THAT(with({two.url(), down, down}), HasSubstr("only 1 of the 3"));
+    EXPECT_EQ(with({one.url(), down, one.url()}), "");
+}
+
+TEST_F(WitnessTroubles, outdated_records_are_discarded_for_one_cluster_only) {
+    EtcdServer server(scratch.path());
+    const auto ours = opened({.urls = {server.url()}, .cluster = "test"});
+    const auto theirs = opened({.urls = {server.url()}, .cluster = "test2"});
+    ASSERT_TRUE(comes(*ours, server));
+    SKIP_WITHOUT(server)
+    const arbiter::Transaction fill{{}, {{"solo/red", "a"}, {"dead/a1", "1"}, {"boot/a1", "1"}}};
+    ASSERT_TRUE(ours->commit(fill, within(2'000)) && theirs->commit(fill, within(2'000)));
+    const auto left = ours->commit(arbiter::forget({}, "new"), within(2'000)).value().state;
+    EXPECT_TRUE(left.solos.empty() && left.dead.empty() && left.boots.contains("a1"));
+    EXPECT_EQ(left.memory, "new");
+    EXPECT_TRUE(theirs->commit({}, within(2'000))->state.solos.contains("red"));
+}
+
+TEST_F(WitnessTroubles, a_disabled_gateway_is_named) {
+    EtcdServer server(scratch.path(), {.more = {"--enable-grpc-gateway=false"}});
+    const std::string said = refusal_of({.urls = {server.url()}, .cluster = "test"}, server);
+    SKIP_WITHOUT(server)
+    EXPECT_THAT(said, HasSubstr("enable-grpc-gateway: true"));
+}
+
+TEST_F(WitnessTroubles, enabled_authentication_is_named) {
+    EtcdServer server(scratch.path());
+    const auto witness = opened({.urls = {server.url()}, .cluster = "test"});
+    ASSERT_TRUE(comes(*witness, server));
+    SKIP_WITHOUT(server)
+    const auto admin =
+        http::open({.address = "127.0.0.1", .port = server.options().port, .tls = false}, clock)
+            .value();
+    for (const auto& [path, body] : {std::pair("user/add", R"({"name":"root","password":"test"})"),
+                                     {"user/grant", R"({"user":"root","role":"root"})"},
+                                     {"enable", "{}"}}) {
+        ASSERT_TRUE(admin->send({"POST", std::string("/v3/auth/") + path, body}, within(5'000)));
+    }
+    const auto answer = witness->commit({}, within(2'000));
+    ASSERT_FALSE(answer);
+    EXPECT_THAT(answer.error().message, HasSubstr("auth enable"));
+}
+
+TEST_F(WitnessWithTls, a_server_certificate_without_client_usage_is_named) {
+    authority("ours");
+    certificate("etcd", "ours", "serverAuth");
+    certificate("host", "ours");
+    EtcdServer server(scratch.path(),
+                      {.scheme = "https",
+                       .more = {"--cert-file=" + in("etcd.pem"), "--key-file=" + in("etcd.key"),
+                                "--client-cert-auth", "--trusted-ca-file=" + in("ours.pem")}});
+    const std::string said = refusal_of(
+        {{server.url()}, "test", in("ours.pem"), in("host.pem"), in("host.key")}, server);
+    SKIP_WITHOUT(server)
+    EXPECT_THAT(said, HasSubstr("clientAuth"));
 }
 
 } // namespace

@@ -1,4 +1,4 @@
-twinsite_test(arbiter LABEL unit SOURCES fence_steps_test.cpp rules_test.cpp service_test.cpp witness.cpp
+twinsite_test(arbiter LABEL unit SOURCES double_faults_test.cpp fence_steps_test.cpp rules_test.cpp service_test.cpp witness.cpp
               LINK twinsite_arbiter_service twinsite_fence_arbiter)
 twinsite_test(arbiter_model LABEL unit TIMEOUT 300 SOURCES cluster.cpp drbd.cpp model_test.cpp pacemaker.cpp witness.cpp world.cpp
               LINK twinsite_arbiter)

@@ -19,12 +19,17 @@ public:
     std::vector<std::string> barred;
     std::string constraints; ///< the VMs held back
     std::string links = "nodeid: 2 reachable\n";
+    int pongs = -1;       ///< from b1; increases with each query if positive
     bool unclean = false; ///< b1 is online, and has to be fenced
 
     Result<process::Output> run(const process::Command& command, const Deadline&) override {
         const std::string line = fmt::format("{}", fmt::join(command.argv, " "));
         if (line == "corosync-cfgtool -n") {
             return said("Local node ID 1, transport knet\n" + links);
+        }
+        if (line == "corosync-cmapctl -m stats stats.knet.node3." && pongs >= 0) {
+            return said(fmt::format("stats.knet.node3.link0.rx_pong_packets (u64) = {}\n",
+                                    pongs > 0 ? ++pongs : 0));
         }
         if (line.starts_with("crm_mon ") && unclean) {
             return said(R"(<pacemaker-result><nodes><node name="b1" online="true" unclean="true"/>
@@ -77,6 +82,8 @@ TEST_F(Service, a_contained_host_has_no_copy_promoted_here) {
     const auto dead = steps.prove("dead", "b1");
     ASSERT_FALSE(dead);
     EXPECT_THAT(dead.error().message, HasSubstr("is still active"));
+    EXPECT_FALSE(steps.prove("allowed", "b1"));
+    EXPECT_EQ(clock.now(), TimePoint()) << "the later levels do not wait for a contained host";
 }
 
 TEST_F(Service, a_host_whose_link_is_back_does_not_hear_that_it_was_fenced) {
@@ -110,6 +117,9 @@ TEST_F(Service, a_member_is_fenced_when_the_cluster_wants_it_and_not_for_a_cut_t
         EXPECT_EQ(steps.prove("allowed", "b1").has_value(), row.fenced) << row.member_s;
         EXPECT_FALSE(steps.prove("dead", "b1"));
         EXPECT_FALSE(deadline.passed(clock)) << "no level keeps Pacemaker waiting";
+        EXPECT_EQ(shared.read().condemned.contains("b1"), row.unclean)
+            << "it is told to self-fence";
+        ASSERT_TRUE(shared.commit({{}, {{"condemned/b1"}}}, "a1"));
     }
 }
 
@@ -184,6 +194,17 @@ TEST(Placement, tells_a_lun_that_was_being_moved_from_one_that_is_beyond_the_cut
     EXPECT_FALSE(here(ours + theirs("Promoted")));
     EXPECT_TRUE(here(ours + theirs("Unpromoted"))) << "demoted there, not yet promoted here";
     EXPECT_FALSE(here(ours)) << "b1 was fenced first, and is forgotten";
+}
+
+TEST_F(Service, a_host_that_answers_pings_again_is_not_reported_as_fenced) {
+    cut();
+    Tools tools;
+    fencing::Steps steps([&](const auto& words) { return a1.arbiter.answer(words); }, tools, clock,
+                         Deadline::after(clock, Milliseconds(8'000)));
+    tools.pongs = 0;
+    EXPECT_TRUE(steps.prove("contained", "b1"));
+    tools.pongs = 1;
+    EXPECT_FALSE(steps.prove("contained", "b1"));
 }
 
 } // namespace

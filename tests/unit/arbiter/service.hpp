@@ -74,7 +74,7 @@ struct OneHost {
     OneHost(const std::string& name, model::Witness& shared, Clock& clock)
         : witness(shared, name)
         , arbiter(plan_for(name), "boot-" + name, scratch.path() / "witness",
-                  {device, witness, clock}) {
+                  {device, witness, clock, [this] { return activity; }}) {
         turn();
     }
 
@@ -89,6 +89,7 @@ struct OneHost {
     }
 
     testing::ScratchDirectory scratch;
+    Activity activity;
     FakeDevice device;
     FakeWitness witness;
     Arbiter arbiter;

@@ -162,7 +162,7 @@ TEST_F(Service, a_witness_that_was_set_up_anew_proves_nothing_about_luns) {
     trust();
     a1.join("1.8", {1, 2});
     ASSERT_TRUE(shared.commit({{}, {{"dead/b1", "boot-b1"}, {"boot/b1", "boot-b1"}}}, "a1"));
-    a1.turn();
+    ASSERT_EQ(proof(a1, {"off", "b2"}), Proof::given);
     EXPECT_EQ(proof(a1, {"would-promote", "blue", "90000"}), Proof::given);
     shared = model::Witness();
     a1.turn();

@@ -8,6 +8,8 @@
 #include "tests/unit/mirror/fake_cluster.hpp"
 #include "tests/unit/mirror/fake_mirror.hpp"
 
+#include <twinsite/arbiter/local_activity.hpp>
+
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 #include <gmock/gmock.h>
@@ -167,6 +169,34 @@ TEST_F(Arbitrated, copies_that_are_the_same_again_end_what_was_noted_before_they
     auto care = caretaker();
     care.look_after(drbd.now, assess(drbd.now, ScoreTable{}), soon());
     EXPECT_THAT(arbiter.asked(), Contains("end-solo red 17"));
+}
+
+TEST_F(Arbitrated, only_a_promoted_replica_asks_to_end_the_solo_of_the_other_site) {
+    FakeArbiter arbiter(folders.arbiter);
+    arbiter.says("solo", "given 17 rz2");
+    for (const Role role : {Role::secondary, Role::primary}) {
+        drbd.now = testing::FakeMirror::connected(role);
+        caretaker().look_after(drbd.now, assess(drbd.now, ScoreTable{}), soon());
+        EXPECT_EQ(arbiter.asked().back(),
+                  role == Role::primary ? "end-solo red promoted 17" : "end-solo red 17");
+    }
+}
+
+TEST_F(Arbitrated, a_connected_replica_waits_for_the_vms_of_another_partition) {
+    drbd.now = testing::FakeMirror::connected(Role::secondary);
+    drbd.now.peers.front().role = Role::secondary;
+    EXPECT_THAT(caretaker().held_back(drbd.now, soon()), HasSubstr("unreachable"));
+    FakeArbiter arbiter(folders.arbiter);
+    arbiter.says("occupied", "given 0 active on rz2-b");
+    EXPECT_EQ(caretaker().held_back(drbd.now, soon()), "not promoted: active on rz2-b");
+}
+
+TEST_F(Arbitrated, a_lun_is_active_from_before_its_promotion_until_its_demotion) {
+    const arbiter::LocalActivity activity(folders.arbiter);
+    ASSERT_TRUE(caretaker().prepare_promotion(drbd.now, false, soon()));
+    EXPECT_THAT(activity.read().luns, Contains("red"));
+    caretaker().note_role(Role::secondary, soon());
+    EXPECT_TRUE(activity.read().luns.empty());
 }
 
 } // namespace

@@ -2,7 +2,9 @@
 #include "tests/support/topologies.hpp"
 
 #include <twinsite/site/check.hpp>
+#include <twinsite/site/drain.hpp>
 #include <twinsite/site/render.hpp>
+#include <twinsite/site/self_fencing.hpp>
 #include <twinsite/site/site_map.hpp>
 #include <twinsite/site/what_if.hpp>
 
@@ -52,7 +54,8 @@ TEST(ArbitratedRender, asks_the_witness_before_a_pdu_and_after_it) {
     EXPECT_THAT(cib, HasSubstr("devices=\"arbiter-contained\""));
     EXPECT_THAT(cib, HasSubstr("devices=\"arbiter-allowed,fence_rz1-a,arbiter-noted\""));
     EXPECT_THAT(cib, HasSubstr("devices=\"arbiter-dead\""));
-    EXPECT_THAT(cib, HasSubstr("value=\"suicide\""));
+    EXPECT_THAT(cib, HasSubstr("value=\"freeze\""));
+    EXPECT_THAT(cib, HasSubstr(R"(name="pcmk_action_limit" value="-1")"));
     EXPECT_THAT(cib, Not(HasSubstr("stonith-watchdog-timeout")))
         << "nobody is dead because some time has passed";
 }
@@ -163,6 +166,58 @@ TEST(ArbitratedChange, is_refused_in_a_cut_and_where_nobody_knows_that_there_is_
     EXPECT_FALSE(change_may_be_lost({}, without_one)) << "it is off";
     EXPECT_TRUE(change_may_be_lost({.answers = false}, without_one));
     EXPECT_FALSE(change_may_be_lost({.answers = false}, whole));
+}
+
+TEST(Corosync, pings_every_link_ten_times_a_second) {
+    for (Topology topology : {arbitrated(), testing::example_topology()}) {
+        topology.nodes.front().cluster_addresses = {"192.0.2.1", "198.51.100.1"};
+        for (const std::string link : {"0", "1"}) {
+            EXPECT_THAT(
+                render_corosync(topology),
+                HasSubstr("linknumber: " + link +
+                          "\n        knet_ping_interval: 100\n        knet_ping_timeout: 1100\n"));
+        }
+    }
+}
+
+TEST(SelfFencingCheck, requires_the_daemon_and_sbd_only_under_majority) {
+    const auto check_with = [](Isolation isolation, WatchdogHolder holder,
+                               std::optional<std::int64_t> sbd) {
+        Topology topology = arbitrated();
+        topology.policy.isolation = isolation;
+        return check_self_fencing(topology, "rz1-a", holder, sbd);
+    };
+    const auto says = [](const char* text) {
+        return ElementsAre(Field(&Finding::problem, HasSubstr(text)));
+    };
+    EXPECT_TRUE(check_with(Isolation::keep_home, WatchdogHolder::unknown, {}).empty());
+    EXPECT_TRUE(check_with(Isolation::arbitrated, WatchdogHolder::twinsite, {}).empty());
+    EXPECT_TRUE(check_with(Isolation::majority, WatchdogHolder::sbd, 10).empty());
+    EXPECT_THAT(check_with(Isolation::arbitrated, WatchdogHolder::sbd, 10), says("flapping"));
+    EXPECT_THAT(check_with(Isolation::arbitrated, WatchdogHolder::unknown, 10),
+                says("not running"));
+    EXPECT_THAT(check_with(Isolation::majority, WatchdogHolder::unknown, 10), says("not running"));
+    EXPECT_THAT(check_with(Isolation::majority, WatchdogHolder::sbd, 5), says("TIMEOUT=5"));
+}
+
+TEST(DrainQuorum, warns_if_shutting_down_the_drained_nodes_would_cost_it) {
+    const Topology keep_home = testing::example_topology();
+    const Topology majority =
+        testing::topology_from(testing::with_majority(testing::example_text()));
+    ClusterState state;
+    for (const Node& node : keep_home.nodes) {
+        state.nodes.emplace_back().name = node.name;
+        state.nodes.back().online = true;
+    }
+    const std::vector<std::string> rz1{"rz1-a", "rz1-b"};
+    EXPECT_EQ(quorum_warning(keep_home, state, {"rz1-a"}), "");
+    EXPECT_THAT(quorum_warning(keep_home, state, rz1), HasSubstr("running on at least 1 of"));
+    EXPECT_THAT(quorum_warning(majority, state, rz1), HasSubstr("depends on the witness"));
+    state.nodes.back().standby = true;
+    EXPECT_THAT(quorum_warning(keep_home, state, {"rz1-a"}), HasSubstr("shut down rz1-a, rz2-b,"));
+    state.nodes.back().online = false;
+    EXPECT_THAT(quorum_warning(majority, state, rz1), HasSubstr("lose quorum and self-fence"));
+    EXPECT_THAT(quorum_warning(arbitrated(), state, rz1), HasSubstr("depends on the witness"));
 }
 
 } // namespace

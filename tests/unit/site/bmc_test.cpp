@@ -122,7 +122,8 @@ TEST(Bmc, is_tried_before_the_pdus) {
               {false, Isolation::majority, {"1 " + bmc, "2 watchdog"}},
               {true,
                Isolation::arbitrated,
-               {"1 arbiter-contained", "2 " + allowed(bmc), "3 " + allowed(pdu), "4 arbiter-dead"}},
+               {"1 arbiter-contained", "2 " + allowed(bmc),
+                "3 arbiter-allowed-2," + pdu + ",arbiter-noted-2", "4 arbiter-dead"}},
               {false,
                Isolation::arbitrated,
                {"1 arbiter-contained", "2 " + allowed(bmc), "3 arbiter-dead"}}};
