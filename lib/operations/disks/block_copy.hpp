@@ -2,6 +2,7 @@
 #pragma once
 
 #include <twinsite/operations/disks/node_sessions.hpp>
+#include <twinsite/site/domain.hpp>
 
 namespace twinsite::operations {
 
