@@ -135,9 +135,10 @@ site::Finding unfinished_finding(const UnfinishedOperation& operation, const std
     return {"operation-unfinished", site::Severity::warning, node,
             fmt::format("\"{}\" is unfinished: it stopped{}{}", command, step,
                         operation.error.empty() ? "" : ": " + printable(operation.error, 300)),
-            fmt::format("On {}, run \"{} --yes\" to continue it, or \"twinsite history --dismiss\" "
-                        "to abandon it.",
-                        node, command)};
+            fmt::format(
+                "On {}, run \"{} --yes\" to continue it, or \"twinsite history --dismiss --yes\" "
+                "to abandon it.",
+                node, command)};
 }
 
 void add_unfinished_findings(Environment& env, const site::Topology& topology,

@@ -226,7 +226,8 @@ constexpr auto kinds = std::to_array<FindingKind>({
      "\"twinsite backup --scheduled\"."},
     {"operation-unfinished", cluster, "An operation is unfinished",
      "A twinsite command failed or was interrupted. While it is running, this is a notice.",
-     "Repeat the reported command on its node, or abandon it with \"twinsite history --dismiss\"."},
+     "Repeat the reported command on its node, or abandon it with \"twinsite history --dismiss "
+     "--yes\"."},
     {"cluster-waits", cluster, "Recovery is blocked",
      "Votes are missing, a node is not fenced, or the available replica may be stale.",
      "Restore what is missing, or verify that it is powered off and run the suggested \"twinsite "
