@@ -202,7 +202,7 @@ TEST_F(Assess, node_attributes_of_the_agents_and_the_daemon) {
 TEST_F(Assess, lost_redundancy) {
     fail_start("fence_rz1-a", "no response");
     expect("warning: fence-device-down fence_rz1-a", "no response");
-    snapshot.quorum = Quorum{.quorate = true, .options = {.wait_for_all = true}};
+    snapshot.quorum = Quorum{.quorate = true};
     snapshot.quorum->links = {{2, 0, true}, {2, 1, false}};
     expect("warning: cluster-link-down rz1-b");
     snapshot.state.resources.erase("vm_rot");
