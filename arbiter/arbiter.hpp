@@ -102,6 +102,8 @@ private:
     // occupancy.cpp
     /// Empty without a lease.
     [[nodiscard]] const WitnessState& current_state() const;
+    /// See other_host_of().
+    [[nodiscard]] Names stragglers() const;
     [[nodiscard]] Reply about_users(const std::string& lun) const;
     Reply about_vm(const std::string& vm);
 

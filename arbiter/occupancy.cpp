@@ -15,6 +15,19 @@ const WitnessState& Arbiter::current_state() const {
     return has_lease() ? seen_ : unknown;
 }
 
+/// Without the witness, there is no telling whether they have self-fenced or lead their site.
+Names Arbiter::stragglers() const {
+    Names hosts;
+    if (!has_lease() || adapters_.clock.now() - last_join_ < plan_.bounds.gone + plan_.lease) {
+        for (const auto& [host, since] : gone_since_) {
+            if (since <= last_join_ && !seen_.is_dead(host)) {
+                hosts.insert(host);
+            }
+        }
+    }
+    return hosts;
+}
+
 Reply Arbiter::about_users(const std::string& lun) const {
     const WitnessState& seen = current_state();
     Names vms;
@@ -27,8 +40,11 @@ Reply Arbiter::about_users(const std::string& lun) const {
     const auto solo = seen.solos.find(lun);
     const bool ours =
         solo != seen.solos.end() && solo->second.site == plan_.hosts.site_of(plan_.own);
-    const Names users = users_elsewhere(plan_.hosts, standing(), seen, lun, vms,
-                                        ours ? Unreported::is_ignored : Unreported::blocks);
+    Names users = users_elsewhere(plan_.hosts, standing(), seen, lun, vms,
+                                  ours ? Unreported::is_ignored : Unreported::blocks);
+    if (!has_lease()) {
+        users.merge(stragglers());
+    }
     if (users.empty()) {
         return {Proof::refused, 0, "no other partition uses the LUN"};
     }
@@ -40,14 +56,8 @@ Reply Arbiter::about_users(const std::string& lun) const {
 }
 
 Reply Arbiter::about_vm(const std::string& vm) {
-    Names stragglers;
-    for (const auto& [host, since] : gone_since_) {
-        if (since <= last_join_ && adapters_.clock.now() - last_join_ < plan_.bounds.gone) {
-            stragglers.insert(host);
-        }
-    }
     const auto find = [&] {
-        return other_host_of(plan_.hosts, standing(), current_state(), vm, stragglers);
+        return other_host_of(plan_.hosts, standing(), current_state(), vm, stragglers());
     };
     if (!find().empty()) {
         refresh();

@@ -27,6 +27,19 @@ bool outranks(const Presence& other, const Standing& here) {
            rank(here.quorate || here.was_quorate, here.members);
 }
 
+/// HOSTS lead their site from a smaller partition and run nothing. Otherwise, an isolated compute
+/// host would keep the storage host of its site from ever writing without its peer.
+bool are_dispensable(const Names& hosts, const Standing& here, const WitnessState& seen) {
+    constexpr Milliseconds stable_membership{10'000};
+    return here.quorate && here.ring_age >= stable_membership &&
+           std::ranges::all_of(hosts, [&](const std::string& host) {
+               const auto its = seen.present.find(host);
+               return its != seen.present.end() &&
+                      its->second.activity == Activity{.known = true, .settled = true} &&
+                      its->second.members.size() < here.members.size();
+           });
+}
+
 enum class Right { held, to_take, to_wait, lost };
 
 struct Contest {
@@ -43,7 +56,8 @@ Contest contest(const Hosts& hosts, const Standing& here, const WitnessState& se
     }
     Names contenders = without(lead.hosts, here.members);
     std::erase_if(contenders, [&](const std::string& host) { return seen.is_dead(host); });
-    if (both(ours, lead.hosts).empty() && !contenders.empty()) {
+    if (both(ours, lead.hosts).empty() && !contenders.empty() &&
+        !are_dispensable(contenders, here, seen)) {
         return {Right::lost,
                 fmt::format("{} of {} continues without this host", listed(contenders), site)};
     }

@@ -86,6 +86,7 @@ struct Runtime {
     Time arbiter_hangs_until = 0;
     Time controller_hangs_until = 0;
     bool leaving = false;
+    std::array<Time, most_hosts> start_failed_at{}; ///< by VM
     // The CIB
     Set down{};
     std::array<Fencing, most_hosts> fencing{};

@@ -76,6 +76,8 @@ TEST(ClusterModel, double_faults_end_as_documented) {
              {"partition_corosync, settled, crash rz1-a", "2222"},
              {"partition, 0.5 s, crash rz1-a", "2222"},
              {"partition, 0.5 s, reboot rz1-a", "2222"},
+             {"reboot rz1-a, lose_witness rz1-a, isolate_corosync rz1-b", "2222"},
+             {"reboot rz1-a, isolate_corosync rz1-b, settled, crash rz2-a", "1111"},
              {"partition, 7 s, lose_site rz1", "--22"},
              {"move_lun rz1, settled, lose_witness rz2-a, 10 s, partition", "----"},
              {"lose_witness rz2-a, reboot rz2-a, settled, partition", "11--"},

@@ -175,10 +175,13 @@ void Cluster::place_vm(Id dc, Id vm) {
                (cib.holds.at(vm).empty() ||
                 cib.holds.at(vm).find("value=\"" + host(id).name) != std::string::npos);
     };
+    const auto rank = [&](Id id) {
+        return std::pair(host(id).run.start_failed_at.at(vm),
+                         host(id).name.back() != host(vm).name.back());
+    };
     Id best = nobody;
     for (Id id = 0; id < size(); ++id) {
-        if (obeys(dc, id) && is_suitable(id) &&
-            (best == nobody || host(id).name.back() == host(vm).name.back())) {
+        if (obeys(dc, id) && is_suitable(id) && (best == nobody || rank(id) < rank(best))) {
             best = id;
         }
     }

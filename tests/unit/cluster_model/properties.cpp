@@ -55,6 +55,13 @@ bool Cluster::must_serve(const Lun& lun, Id site) const {
         may_be_outvoted(replica.host)) {
         return false;
     }
+    // If the site itself is split, its other part may have won.
+    for (const Host& other : state_->hosts) {
+        if (other.site == site && other.run.votes && !other.run.members[replica.host] &&
+            other.run.members.count() >= storage.run.members.count()) {
+            return false;
+        }
+    }
     // Nothing is taken from a running host that cannot report what it is doing.
     for (Id id = 0; id < size() && !replica.promoted; ++id) {
         if (host(id).power && !has_witness(id) && host(id).heard_at == now() &&

@@ -135,6 +135,7 @@ void Cluster::start_guest(Instance& instance) {
     if (now() - instance.since > start_timeout ||
         instance.objection.value_or(reply.revision) != reply.revision) {
         instance.phase = Phase::gone;
+        host(instance.host).run.start_failed_at.at(instance.vm) = now();
         return;
     }
     Replica* replica = serving(instance);
