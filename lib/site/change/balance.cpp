@@ -211,7 +211,8 @@ private:
                 if (promised <= 0 || steps.size() == most) {
                     break;
                 }
-                if (auto [gain, step] = try_group(model, *group); gain > 0) {
+                // A group that has lost much of its gain waits for the next ranking.
+                if (auto [gain, step] = try_group(model, *group); gain > 0.9 * promised) {
                     step.apply(model);
                     steps.push_back(std::move(step));
                     moved = true;
