@@ -72,6 +72,7 @@ void play(const Event& event) {
                    report.longest_pause, report.restarts, report.migrations);
     }
     fmt::print("     {:.0f} s in all\n", result.seconds);
+    std::fflush(stdout);
     for (const std::string& failure : result.failures) {
         ADD_FAILURE() << failure;
     }

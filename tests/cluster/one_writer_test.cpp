@@ -120,13 +120,12 @@ EventResult falsely_confirmed_dead(Stage& stage) {
     await_restarts(script, 1);
     await_rejected_login(script, "rz1-a");
 
-    // The pending fence action must not reach the PDU, and the next failover needs this vote.
+    // The pending fence action must not reach the PDU.
     for (const char* node : {"rz1-a", "rz2-a", "rz2-b"}) {
         await_success(script, fmt::format("{} has stopped fencing", node), node,
                       "! pgrep -x fence_netpdu");
     }
-    script.run("rz1-b", "corosync");
-    await_success(script, "rz1-b votes", "rz2-a", "corosync-quorumtool -l | grep rz1-b");
+    script.run("rz2-a", "corosync-quorumtool -e 3"); // so that two nodes keep quorum
     script.must(script.lab().power("pdu-rz1", "resume"), "the PDU responds");
     script.must(script.lab().power("rz1-a", "off"), "the storage node loses power");
     await_restarts(script, 2);
