@@ -10,3 +10,6 @@ twinsite_library(
           live_domain.cpp process_folder.cpp resource_mark.cpp status_files.cpp storage_probe.cpp
   LINK twinsite_base twinsite_initiator twinsite_xml Threads::Threads
   PRIVATE PkgConfig::libvirt nlohmann_json::nlohmann_json ${CMAKE_DL_LIBS})
+# The libvirt hook runs at every VM start. Combined with other files, these would make it load libvirt's 50 libraries.
+set_source_files_properties(definition.cpp domain.cpp live_domain.cpp resource_mark.cpp status_files.cpp
+                            PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
