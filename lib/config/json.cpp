@@ -55,6 +55,9 @@ std::string_view syntax_advice(std::string_view text, std::size_t at) {
     if (rest.starts_with("\u00a0")) {
         return "replace the non-breaking space";
     }
+    if (rest.starts_with("```")) {
+        return "remove the Markdown code fence";
+    }
     if (before.ends_with('\\')) {
         return "write a backslash twice";
     }
@@ -88,6 +91,12 @@ public:
         return number_integer(static_cast<std::int64_t>(value));
     }
     bool number_float(double /*value*/, const std::string& text) override {
+        // JSON Schema counts 64.0 as an integer.
+        const auto point = text.find('.');
+        const auto whole = parse_integer(text.substr(0, point), INT64_MIN, INT64_MAX);
+        if (whole && text.find_first_not_of('0', point + 1) == std::string::npos) {
+            return number_integer(*whole);
+        }
         Json json;
         json.text = text;
         json.kind = JsonKind::real;
@@ -108,6 +117,9 @@ public:
         if (name.size() > longest_key) {
             return refuse(fmt::format("the key \"{}\" is longer than {} bytes", printable(name),
                                       longest_key));
+        }
+        if (open_.back().names.size() == most_json_members) {
+            return refuse(fmt::format("an object has more than {} entries", most_json_members));
         }
         if (!open_.back().names.insert(name).second) {
             return refuse(fmt::format("\"{}\" is given twice in one object", printable(name)));

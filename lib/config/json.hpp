@@ -11,6 +11,8 @@
 
 namespace twinsite::config {
 
+inline constexpr std::size_t most_json_members = 100000;
+
 enum class JsonKind { null, boolean, integer, real, string, array, object };
 
 /// "a string", "an object": for messages.

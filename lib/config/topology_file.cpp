@@ -96,7 +96,7 @@ Status check_entry_counts(const Json& json, int depth) {
     const bool top = depth == 1;
     const bool many = (top && json.name == "luns") || json.name == "volumes" ||
                       json.name == "after" || json.name == "external_volumes";
-    const std::size_t most = top && json.name == "vms" ? 100000 : many ? 16384 : 1024;
+    const std::size_t most = top && json.name == "vms" ? most_json_members : many ? 16384 : 1024;
     if (json.items.size() > most) {
         return fail(ErrorKind::invalid_config,
                     fmt::format("{} has {} entries; the limit is {}",

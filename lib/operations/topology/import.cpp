@@ -44,6 +44,11 @@ Result<site::ImportFile> import_file(const fs::path& path, std::string_view cont
     if (!text) {
         return fail(text.error().in(printable(path.string(), 200)));
     }
+    if (text->find('\n') == std::string_view::npos && std::ranges::count(*text, '\r') > 1) {
+        return fail(ErrorKind::invalid_config,
+                    printable(path.string(), 200) +
+                        ": the lines end with CR only; save the file with LF line endings");
+    }
     return site::ImportFile{path.string(), std::string(*text)};
 }
 

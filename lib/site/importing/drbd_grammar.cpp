@@ -22,6 +22,11 @@ struct Token {
     bool is_mark = false; ///< a brace or semicolon outside of quotes
 };
 
+bool has_invisible_character(const std::string& word) {
+    return word.find("\u00a0") != std::string::npos ||
+           std::ranges::any_of(word, [](unsigned char c) { return c < ' '; });
+}
+
 class Parser {
 public:
     explicit Parser(const ImportFile& file)
@@ -102,6 +107,10 @@ private:
         while (next_ < tokens_.size()) {
             Token& token = tokens_[next_++];
             if (!token.is_mark) {
+                if (statement.words.empty() && !skipping_ && has_invisible_character(token.text)) {
+                    return wrong(token.line,
+                                 "the line has a non-breaking space or a control character");
+                }
                 statement.words.push_back(std::move(token.text));
                 continue;
             }

@@ -257,12 +257,11 @@ private:
                 units.push_back(&item(index));
             }
             for (std::size_t i = 1; i < family.targets.size(); ++i) {
-                work_.not_placed(
-                    item(family.targets[i]).id,
-                    fmt::format(
-                        "it exports no logical unit, and the LUN {} already has the target {}",
-                        lun.name, item(family.targets[0]).id),
-                    "A LUN can have only one target; remove this unused one.");
+                refuse({family.targets[i]},
+                       fmt::format(
+                           "it exports no logical unit, and the LUN {} already has the target {}",
+                           lun.name, item(family.targets[0]).id),
+                       "A LUN can have only one target; remove this unused one.");
             }
             read_target(work_, item(family.targets[0]), units, lun);
         }

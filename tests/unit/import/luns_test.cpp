@@ -345,6 +345,7 @@ TEST(ImportedLun, has_the_target_that_its_unit_names_in_any_order) {
         EXPECT_EQ(lun.volumes.front().number, 1);
         EXPECT_EQ(lun.address.ip, "10.0.0.9");
         EXPECT_THAT(findings_about(imported, "idle"), HasSubstr("exports no logical unit"));
+        EXPECT_THAT(findings_about(imported, "idle"), Not(HasSubstr("does not support")));
         EXPECT_THAT(findings_about(imported, "t_r0"), Not(HasSubstr("import-not-placed")));
     } while (std::ranges::next_permutation(group.children, {}, id).found);
 }

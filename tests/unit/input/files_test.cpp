@@ -1,10 +1,12 @@
 // Encodings and limits of the files that twinsite reads.
 #include "tests/support/scratch_directory.hpp"
 #include "tests/support/topologies.hpp"
+#include "tests/unit/operations/fake_environment.hpp"
 
 #include <twinsite/base/file.hpp>
 #include <twinsite/base/input_text.hpp>
 #include <twinsite/config/topology_file.hpp>
+#include <twinsite/operations/import.hpp>
 #include <twinsite/operations/input_checks.hpp>
 #include <twinsite/power/model.hpp>
 #include <twinsite/power/model_names.hpp>
@@ -48,6 +50,7 @@ TEST(InputLimits, of_the_topology) {
         return fmt::format(R"({{"{}": {{{} "x": {{}}}}}})", key,
                            numbered(R"("n@": {},)", count - 1));
     };
+    EXPECT_THAT(error(object("vms", 100001)), HasSubstr("more than 100000 entries"));
     EXPECT_EQ(error(object("nodes", 1024)), "");
     EXPECT_EQ(error(object("nodes", 1025)), "\"nodes\" has 1025 entries; the limit is 1024");
     EXPECT_EQ(config::parse_topology(object("vms", 6000)).value().findings.back().problem,
@@ -72,6 +75,7 @@ TEST(InputLimits, of_drbd_files) {
         sources.drbd = {{"a.res", text}};
         return error_in(site::import_cib(cib, sources));
     };
+    EXPECT_THAT(error("resource\u00a0r {}"), HasSubstr("a.res:1: the line has a non-breaking"));
     EXPECT_THAT(error(numbered("a {", 17)), HasSubstr("nested too deeply"));
     EXPECT_THAT(error(numbered("resource r@ {}", 4097)), HasSubstr("4096 resources"));
     EXPECT_THAT(error("resource r {" + numbered("volume @ {}", 4097) + "}"),
@@ -79,6 +83,22 @@ TEST(InputLimits, of_drbd_files) {
     EXPECT_THAT(error("resource r {" + numbered("on h@ {}", 65) + "}"), HasSubstr("64 hosts"));
     EXPECT_THAT(error("common { net {" + numbered("o@ 1;", 257) + "}}"),
                 HasSubstr("256 common options"));
+}
+
+TEST(InputLimits, of_drbd_includes) {
+    testing::FakeEnvironment fake(testing::example_text());
+    const auto error = [&](const std::string& file) {
+        return error_in(operations::import_topology(fake.env, {.drbd = {file}}));
+    };
+    std::string file = fake.directory.write("0.res", "");
+    for (int depth = 1; depth <= 17; ++depth) {
+        EXPECT_EQ(error(file), "");
+        file = fake.directory.write(fmt::format("{}.res", depth),
+                                    fmt::format("include \"{}\";", file));
+    }
+    EXPECT_THAT(error(file), HasSubstr("16 levels"));
+    EXPECT_THAT(error(fake.directory.write("cr.res", "# a\rresource r {}\r")),
+                HasSubstr("CR only"));
 }
 
 TEST(InputLimits, of_xml) {

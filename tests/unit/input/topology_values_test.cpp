@@ -164,6 +164,7 @@ TEST(TopologyValues, are_rendered_in_the_syntax_of_drbd) {
 TEST(TopologyValues, choices_ignore_quotes_and_case) {
     const std::string text = edited({{"pdus/pdu-rz1/snmp/version", "3"},
                                      {"pdus/pdu-rz1/snmp/auth", "'sha-256'"},
+                                     {"luns/red/size_mib", "64.0"},
                                      {"luns/red/mirror/drbd", "8.4"}},
                                     example_with(R"("outlet": "3")", R"("outlet": 3)"));
     EXPECT_EQ(topology_from(text), testing::example_topology());
@@ -183,6 +184,7 @@ TEST(TopologyValues, errors_name_the_cause) {
                           {{{"luns/red/address/ip", "'2001:db8::100/64'"}}, "in \"prefix\""},
                           {{{"pdus/pdu-rz1/address", "'10.0.0.1:161'"}}, "without a port"},
                           {{{"cluster", "'metro '"}}, "trailing spaces"},
+                          {{{"vms/rot/cpus", "1.05"}}, "not a fraction"},
                           {{{"drbd", "8"}}, "one of: 8.4, 9"},
                           {{{"witness", "{'host': 'RZ1-A'}"}}, "cluster node rz1-a"},
                           {{{"witness", "{'host': 'w', 'etcd': ['http://w']}"}}, "only https"},
