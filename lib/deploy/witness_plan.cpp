@@ -18,7 +18,7 @@ namespace {
 constexpr std::int64_t witness_certificate_lifetime_s = x509::day_s * 365 * 30;
 constexpr std::int64_t witness_renewal_period_s = x509::day_s * 365;
 constexpr Milliseconds apt_timeout{900'000};
-constexpr Milliseconds etcd_restart_timeout{200'000};
+constexpr Milliseconds witness_systemctl_timeout{200'000};
 
 std::string content_in(const FileContents& files, const std::string& path) {
     const auto found = files.find(path);
@@ -207,13 +207,15 @@ Result<std::vector<Step>> witness_host_steps(const site::Topology& topology,
         add("install etcd's certificate", {}, files);
     }
     if (!host.enabled) {
-        add("enable etcd", {{"systemctl", "enable", "etcd.service"}, {}});
+        add("enable etcd", {{"systemctl", "enable", "--no-reload", "etcd.service"},
+                            {},
+                            witness_systemctl_timeout});
     }
     const std::string applied = drop_in + after[etcd::ca_file] + after[etcd::certificate_file];
     if (!host.active || after[etcd::applied_file] != applied) {
-        add("reload systemd", {{"systemctl", "daemon-reload"}, {}});
+        add("reload systemd", {{"systemctl", "daemon-reload"}, {}, witness_systemctl_timeout});
         add(host.active ? "restart etcd" : "start etcd",
-            {{"systemctl", "restart", "etcd.service"}, {}, etcd_restart_timeout});
+            {{"systemctl", "restart", "etcd.service"}, {}, witness_systemctl_timeout});
         add("record etcd's configuration", {}, {{etcd::applied_file, applied, 0644}});
     }
     return steps;
