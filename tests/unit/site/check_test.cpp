@@ -19,11 +19,13 @@ bool found(const Topology& topology, std::string_view code, std::string_view whe
     });
 }
 
-TEST(Check, has_only_a_notice_for_the_example) {
+TEST(Check, has_only_notices_for_the_example) {
     const auto findings = check(example_topology());
-    ASSERT_EQ(findings.size(), 1U);
+    ASSERT_EQ(findings.size(), 3U);
     EXPECT_EQ(findings[0].code, "no-third-vote");
-    EXPECT_EQ(findings[0].severity, Severity::notice);
+    EXPECT_EQ(findings[1].code, "grants-off");
+    EXPECT_EQ(findings[2].code, "grants-off");
+    EXPECT_EQ(verdict_of(findings), ClusterVerdict::ok);
 }
 
 // apply refuses a topology with an error, and the lab would never come up.
