@@ -4,6 +4,7 @@
 #include <twinsite/config/topology_file.hpp>
 #include <twinsite/operations/live.hpp>
 #include <twinsite/operations/rolling.hpp>
+#include <twinsite/site/drain.hpp>
 #include <twinsite/site/site_map.hpp>
 
 #include <fmt/format.h>
@@ -91,6 +92,9 @@ Result<Plan> plan_departure(Environment& env, const site::Topology& topology,
     const ChangeOptions options{.wait = env.options.wait.value_or(std::chrono::minutes(10))};
     Plan result =
         TRY(known.empty() ? Plan() : plan_drain(env, topology, known, Service::none, options));
+    if (!site::quorum_warning(topology, live.state, known).empty()) {
+        env.reporter.note("A removal needs neither: quorum returns when Corosync is reloaded.");
+    }
     result.append(std::move(members));
     return result;
 }

@@ -2,6 +2,7 @@
 #include "lib/operations/provision/vm_design.hpp"
 
 #include <twinsite/base/file.hpp>
+#include <twinsite/base/input_text.hpp>
 #include <twinsite/base/text.hpp>
 #include <twinsite/deploy/node_files.hpp>
 #include <twinsite/process/command.hpp>
@@ -18,12 +19,18 @@ namespace {
 /// Two such files fit into an image that can still be copied to the nodes.
 constexpr std::size_t largest_seed_file = default_file_limit / 4;
 
-Result<std::vector<std::string>> read_public_keys(const std::string& path) {
-    std::string text = TRY(read_input(path, largest_seed_file));
-    if (constexpr std::string_view byte_order_mark = "\xef\xbb\xbf";
-        text.starts_with(byte_order_mark)) {
-        text.erase(0, byte_order_mark.size());
+/// A byte order mark would hide the header of a file from cloud-init.
+Result<std::string> read_seed_file(const std::string& path) {
+    std::string bytes = TRY(read_input(path, largest_seed_file));
+    if (bytes.starts_with("\x1f\x8b")) { // gzip
+        return bytes;
     }
+    const auto text = utf8_text(bytes);
+    return text ? Result<std::string>(std::string(*text)) : fail(text.error().in(one_line(path)));
+}
+
+Result<std::vector<std::string>> read_public_keys(const std::string& path) {
+    const std::string text = TRY(read_seed_file(path));
     std::vector<std::string> keys;
     for (const std::string& line : split(text, "\r\n")) {
         if (!trim(line).empty() && !trim(line).starts_with('#')) {
@@ -57,10 +64,10 @@ Result<std::string> make_seed_image(Environment& env, const CloudInitFiles& file
     std::map<std::string, std::string> contents{{"meta-data", metadata.dump(2) + "\n"},
                                                 {"user-data", "#cloud-config\n{}\n"}};
     if (!files.user_data.empty()) {
-        contents["user-data"] = TRY(read_input(files.user_data, largest_seed_file));
+        contents["user-data"] = TRY(read_seed_file(files.user_data));
     }
     if (!files.network_config.empty()) {
-        contents["network-config"] = TRY(read_input(files.network_config, largest_seed_file));
+        contents["network-config"] = TRY(read_seed_file(files.network_config));
     }
     process::Command command{
         .argv = {"xorriso", "-as", "mkisofs", "-quiet", "-no-pad", "-J", "-R", "-V", "cidata"},

@@ -53,12 +53,14 @@ TEST_F(VmCommands, a_generated_vm_starts_on_a_target_with_chap_and_an_acl) {
         tgtadm --op unbind --mode target --tid 1 -I ALL
         tgtadm --op bind --mode target --tid 1 -Q iqn.2026-11.com.example:guests
         ssh-keygen -q -t ed25519 -N '' -f key
-        adds --site rz1 --memory 16M --disk-size 64M --bridge br0 --image a:b,c.qcow2 --ssh-key key.pub
+        printf '\357\273\277#cloud-config\n' >marked
+        adds --user-data marked --site rz1 --memory 16M --disk-size 64M --bridge br0 --image a:b,c.qcow2 --ssh-key key.pub
         grep 'KVM is not available' out
         grep 'imported 100%' out
         cmp -n 32M image.raw volume
         test $(du -m volume | cut -f 1) -le 4
-        xorriso -osirrox on -indev /var/lib/libvirt/images/twinsite-db-cidata.iso -extract /meta-data meta
+        xorriso -osirrox on -indev /var/lib/libvirt/images/twinsite-db-cidata.iso -extract /meta-data meta -extract /user-data user
+        grep -x '#cloud-config' user
         grep -F -f key.pub meta
         xml=/nodes/rz2-b/twinsite/vm/db.xml
         virt-xml-validate $xml

@@ -125,7 +125,7 @@ TEST_F(VolumeCommands, what_has_changed_the_topology_goes_on_when_it_is_run_agai
         twice vm remove cyan --confirm cyan
         ls /etc/twinsite | grep unfinished
         twice vm add cyan --like blau --memory-mib 16 --lun blue
-        rm /etc/twinsite/*.unfinished # in a file no VM starts, so that one is not finished
+        ls /etc/twinsite | grep unfinished
         twice lun add green --home rz1 --size-mib 32 --ip 10.77.2.103
         twinsite lun add green --home rz2 --size-mib 32 --ip 10.77.2.104 --yes; true)");
     EXPECT_EQ(said, "half done, done\nhalf done, done\nhalf done, done\n"

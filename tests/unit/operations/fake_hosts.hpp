@@ -28,7 +28,8 @@ public:
         std::map<std::string, std::set<std::string>> devices; ///< of each running mirror
         std::set<std::string> files;
     };
-    std::map<std::string, Host> hosts;
+    std::map<std::string, Host> hosts{{"h1", {}}, {"h2", {}}, {"h3", {}},
+                                      {"h4", {}}, {"h5", {}}, {"h6", {}}};
 
     FakeHosts()
         : FakeEnvironment("") {

@@ -50,7 +50,7 @@ protected:
             nodes.push_back(fmt::format(R"("h{0}": {{"site": "{1}", "roles": ["storage", "compute"],
                 "memory_mib": 8192, "cpus": 4, "pool": "vg0",
                 "addresses": {{"cluster": ["192.0.2.{0}"], "storage": "192.0.2.{0}"}},
-                "bmc": {{"address": "192.0.2.5{0}", "user": "u", "secret_file": "@/etc/bmc"}}}})",
+                "power": [{{"bmc": "192.0.2.5{0}", "user": "u", "secret_file": "@/etc/bmc"}}]}})",
                                         n, n % 2 == 1 ? "east" : "west"));
         }
         const std::string text = R"({"cluster": "twinsite", "sites": {"east": {}, "west": {}},
@@ -141,12 +141,7 @@ TEST_F(Provisioning, certificate_renew) {
 TEST_F(Provisioning, node_add_replace_and_remove) {
     const AddNodesRequest add{
         split("h5 like=h3 addr=192.0.2.5 bmc=192.0.2.55 h6 like=h4 addr=192.0.2.6 bmc=192.0.2.56")};
-    const auto with_spares = [] {
-        Hosts hosts = running();
-        hosts->hosts["h5"] = hosts->hosts["h6"] = {};
-        return hosts;
-    };
-    EXPECT_EQ(expect_contract(with_spares, add)->cluster.state.nodes.size(), 6U);
+    EXPECT_EQ(expect_contract(running, add)->cluster.state.nodes.size(), 6U);
     const auto reinstalled = [] {
         Hosts hosts = running();
         hosts->hosts["h2"] = {};
