@@ -120,7 +120,7 @@ TEST_F(StorageRules, the_host_does_not_scan_the_disks_of_guests) {
     };
     const std::string stock = settings(R"("a|.*|")");
     const std::string mirror = R"("r|^/dev/drbd0(p[0-9]+)?$|")";
-    EXPECT_EQ(check_lvm_filter(topology, "rz1-a", stock).size(), 1U);
+    EXPECT_EQ(check_lvm_filter(topology, "rz1-a", stock).at(0).code, "lvm-scans-guest-disks");
     EXPECT_TRUE(check_lvm_filter(topology, "rz1-a", stock + "use_devicesfile=1").empty());
     EXPECT_TRUE(check_lvm_filter(topology, "rz1-a", settings(mirror)).empty());
     EXPECT_FALSE(with_lvm_filter(topology, "rz1-a", settings(R"("r|zd|")"), "")) << "not ours";

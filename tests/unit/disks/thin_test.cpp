@@ -56,10 +56,12 @@ TEST(BackupProvenance, is_read_back_unless_it_is_newer_or_damaged) {
     EXPECT_FALSE(parse_provenance("source vda h1 /dev/vg0/base\n"));
 }
 
+constexpr std::int64_t trim_chunk = 8192;
+
 /// Each write reaches the source first, and the copy at some later point.
 struct RacingGuest {
     std::mt19937 random;
-    std::string source = std::string(4 * thin_chunk + 512, '\0');
+    std::string source = std::string(4 * trim_chunk + 512, '\0');
     std::string copy = source;
     std::size_t pending = 0;
     std::size_t discarded = 0;
@@ -75,7 +77,7 @@ struct RacingGuest {
             if (in_flight) {
                 complete();
             } else {
-                pending = random() % 8 * 20000;
+                pending = random() % 8 * 2500;
                 source[pending] = static_cast<char>(random() % 4);
                 in_flight = true;
             }
@@ -86,8 +88,8 @@ struct RacingGuest {
         const std::size_t offset = std::stoul(request[2]);
         const std::size_t size = request[0] == "write" ? request[3].size() : std::stoul(request[3]);
         std::string zeros;
-        for (std::size_t end = thin_chunk; end <= size; end += thin_chunk) {
-            zeros += source.find_first_not_of('\0', end - thin_chunk) < end ? '1' : '0';
+        for (std::size_t end = trim_chunk; end <= size; end += trim_chunk) {
+            zeros += source.find_first_not_of('\0', end - trim_chunk) < end ? '1' : '0';
         }
         if (request[1] == "copy") {
             copy.replace(offset, size,
@@ -103,10 +105,10 @@ TEST(ZeroTrim, loses_no_concurrent_write) {
         RacingGuest guest{std::mt19937(seed)};
         Session node = Session::over("node", std::bind_front(&RacingGuest::serve, &guest));
         ASSERT_TRUE(
-            trim_zeros({{&node, "source"}, {&node, "copy"}, std::ssize(guest.copy)}, thin_chunk));
+            trim_zeros({{&node, "source"}, {&node, "copy"}, std::ssize(guest.copy)}, trim_chunk));
         guest.complete();
         ASSERT_TRUE(guest.copy == guest.source) << seed;
-        ASSERT_GE(guest.discarded, std::size_t{3 * thin_chunk});
+        ASSERT_GE(guest.discarded, std::size_t{3 * trim_chunk});
     }
 }
 
