@@ -33,7 +33,8 @@ def new_instance() -> str:
 
 
 def admitted(name: str, lun: int = 1, login: str = "") -> bool:
-    return attempt("iscsi-readcapacity16", "-i", name, f"iscsi://{login}127.0.0.1/{IQN}/{lun}").returncode == 0
+    """By the size, because LIO substitutes a dummy device for an unmapped LUN 0."""
+    return "size:2097152" in attempt("iscsi-readcapacity16", "-i", name, f"iscsi://{login}127.0.0.1/{IQN}/{lun}").stdout
 
 
 class Writer:
