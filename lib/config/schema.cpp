@@ -51,7 +51,7 @@ Document string_of(site::Form form) {
     case site::Form::time_of_day:
         return {{"type", "string"}, {"pattern", "^[0-2][0-9]:[0-5][0-9]$"}};
     case site::Form::outlet:
-        return {{"type", Document::array({"string", "number"})}};
+        return {{"oneOf", Document::array({{{"type", "string"}}, {{"type", "number"}}})}};
     case site::Form::argument:
     case site::Form::destination:
     case site::Form::text:

@@ -47,7 +47,10 @@ std::string type_of(const Json& rule) {
                    ? "list of objects"
                    : "list of strings";
     }
-    return type.is_array() ? join(type.get<std::vector<std::string>>(), " or ") : in_words(type);
+    if (rule.contains("oneOf") && rule["oneOf"][0].contains("type")) {
+        return type_of(rule["oneOf"][0]) + " or " + type_of(rule["oneOf"][1]);
+    }
+    return in_words(type);
 }
 
 std::string notes_of(const Json& rule, bool required) {

@@ -167,6 +167,7 @@ TEST(SecretFile, is_checked_for_its_use) {
     EXPECT_THAT(problem("\ufeffpassword"), HasSubstr("byte order mark"));
     topology.luns[0].target.chap_secret_file = file;
     EXPECT_THAT(problem("two words"), HasSubstr("CHAP"));
+    EXPECT_EQ(operations::check_secret_contents(topology).at(0).code, "secret-malformed");
 }
 
 } // namespace

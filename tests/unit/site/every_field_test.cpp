@@ -261,6 +261,9 @@ protected:
             if (name == "tiebreaker" || name == "paths") { // need DRBD 9: drbd_9_test.cpp
                 continue;
             }
+            if (name == "grant_volume" || name == "external_volumes") { // tried with named volumes
+                continue;
+            }
             try_field(at, name, property);
             const Json& inner = resolved(property);
             if (inner.value("type", "") == "object" && example[at].contains(name)) {
@@ -293,7 +296,7 @@ TEST_F(EveryField, of_a_third_node_is_written_imported_and_taken_back) {
 TEST_F(EveryField, that_is_taken_out_of_the_file_is_taken_out_of_the_cluster) {
     // What needs another field to be there.
     example["luns"]["red"]["mirror"]["protocol"] = "A";
-    example["witness"] = {{"address", "192.0.2.9"}};
+    example["witness"] = {{"address", "192.0.2.9"}, {"etcd", Json::array({"https://192.0.2.9"})}};
     example["migration"] = Json::object();
     example["corosync"] = Json::object();
     ASSERT_TRUE(read(example));
@@ -314,6 +317,11 @@ TEST_F(EveryField, that_is_taken_out_of_the_file_is_taken_out_of_the_cluster) {
     walk(Json::json_pointer("/luns/blue/volumes/data"),
          schema.at(Json::json_pointer("/properties/luns/additionalProperties/properties/volumes"
                                       "/additionalProperties")));
+    const Json::json_pointer target("/luns/blue/target");
+    try_field(target, "grant_volume", R"({"enum": ["log"]})"_json);
+    blue["target"].update(R"({"grant_volume": "log", "initiators": ["iqn.2020-01.x:y"]})"_json);
+    try_field(target, "grant_enforce", {{"type", "boolean"}});
+    try_field(target, "external_volumes", R"({"enum": [["data"]]})"_json);
 
     // The example's first node holds mirrors, which a remote one cannot.
     const Topology with_remote_nodes =
