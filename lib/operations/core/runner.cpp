@@ -225,6 +225,9 @@ private:
         if (outcome_.error && (partial || committed || !env_.checkpoint.values.empty())) {
             record_.operation.error = outcome_.error->message;
             warn_unless(save_record());
+            if (operation_.resumable) {
+                env_.reporter.warning("The command is not finished, run it again to continue.");
+            }
             return;
         }
         remove_operation_record(env_, operation_.request);

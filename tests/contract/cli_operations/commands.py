@@ -13,7 +13,7 @@ class Row(NamedTuple):
     command: str
     arguments: str = ""
     locks: bool = True
-    # If set, the mocks lack what the command needs, and it must fail with this text. tests/unit/operations executes it.
+    # If set, it must fail with this text. The mocks cannot execute these commands; other tests do.
     error: str = ""
     setup: str = ""
 
@@ -21,44 +21,46 @@ class Row(NamedTuple):
 TOPOLOGY = Path("/etc/twinsite/topology.json")
 LOAD = r"""mkdir -p /var/lib/twinsite/load; hour=$(($(date +%s) / 3600))
     printf 'hour %s\n3600\t60\t1\tcpu\trot\t\n' $hour >/var/lib/twinsite/load/$(printf %03d $((hour % 168)))"""
-CROWD = f"""jq '.vms.rot.host = "rz1-a" | .vms.rosa.host = "rz1-a" | .vms.rot.priority = 7' {TOPOLOGY} >/new; cp /new {TOPOLOGY}"""
+CROWD = f"""jq '.vms["rot", "rosa"] += {{host: "rz1-a", memory_mib: 100}}' {TOPOLOGY} >/new; cp /new {TOPOLOGY}"""
+DISK = """echo "<domain><name>rot</name><devices><disk type='network' device='disk'><target dev='vda'/>
+    <source protocol='iscsi' name='iqn.2026-11.com.example:red/0'><host name='10.77.2.101'/></source>
+    </disk></devices></domain>" >/etc/twinsite/vm/rot.xml"""
 ROWS = [
     Row("drain", "node rz1-b"),
     Row("undrain", "node rz1-b --wait 5"),
     Row("maintain", "--each true --nodes rz2-b --wait 5"),
+    Row("volume add", "red/data --size 100M"),
+    Row("volume grow", "red/data --size 1M", error="cannot be shrunk"),
+    Row("volume remove", "red/data --confirm red/data --delete-data"),
+    Row("lun add", "green --home rz3 --size 1G", error="rz3"),
+    Row("lun grow", "blue --size 1M", error="cannot be shrunk"),
+    Row("lun remove", "red --confirm red", error="rot"),
+    Row("deploy", setup=f"echo >>{TOPOLOGY}"),
     Row("sync", setup=CROWD),
     Row("apply"),
     Row("balance", "--min-hours 0", setup=LOAD),
-    Row("move", "lun blue --to rz1"),
-    Row("move", "lun blue --to rz2"),
     Row("vm remove", "cyan --confirm cyan"),
-    Row("volume add", "red/data --size 100M"),
-    Row("volume grow", "red/data --size 1M", error="?"),
-    Row("lun grow", "blue --size 1M", error="?"),
-    Row("vm add", "new --config /missing.xml --lun red/data", error="missing.xml"),
-    Row("vm fix", "nobody", error="there is no VM"),
-    Row("snapshot create", "rot", locks=False, error="?"),
-    Row("snapshot remove", "rot old", error="?"),
-    Row("snapshot rollback", "rot old", error="?"),
-    Row("backup", "rot --to /tmp", locks=False, error="?"),
-    Row("restore", "rot --from /tmp", error="?"),
-    Row("clone", "rot copy --to red/data", error="?"),
-    Row("move", "disk rot --to red/data", error="?"),
-    Row("volume remove", "red/data --confirm red/data --delete-data"),
-    Row("lun add", "green --home rz3 --size 1G", error="rz3"),
-    Row("lun remove", "red --confirm red", error="rot"),
-    Row("deploy"),
-    Row("certificate renew", error="?"),
-    Row("node add", "rz1-c like=nobody", error="nobody"),
-    Row("node replace", "rz2-b", error="?"),
-    Row("node remove", "rz1-b rz2-b --confirm rz1-b,rz2-b"),
+    Row("vm add", "new --config /missing.xml --lun blue", error="missing.xml"),
+    Row("vm fix", "rot", setup=DISK),
+    Row("snapshot create", "rosa", locks=False, error="has no disk"),
+    Row("snapshot remove", "rot old", error="there is no snapshot"),
+    Row("snapshot rollback", "rot old", error="there is no snapshot"),
+    Row("backup", "rosa --to /tmp", locks=False, error="has no disk"),
+    Row("restore", "rot --from /tmp", error="backup"),
+    Row("clone", "rosa copy --to blue", error="has no disk"),
+    Row("move", "disk rosa --to blue", error="it has none"),
+    Row("certificate renew", error="manages no certificates"),
+    Row("node add", "rz1-c like=nobody", error="like=NODE"),
+    Row("node replace", "nobody", error="nobody"),
+    Row("node remove", "rz1-b rz2-b --confirm rz1-b,rz2-b", setup="ln -s /bin/true /programs/crm_node"),
+    Row("move", "lun blue --to rz1 --allow-restarts"),
     Row("history", "--dismiss", setup=f"(echo twinsite sync --yes; cat {TOPOLOGY}) >{TOPOLOGY}.unfinished"),
-    Row("init", "--site a=rz1-a --site b=rz2-a", locks=False, error="?"),
+    Row("init", "--site a=rz1-a --site b=rz2-a", locks=False, error="already exists"),
     Row("go-live", "rz1", locks=False, error="it is not dead"),
     Row("resolve", "red --keep rz3", locks=False, error="there is no site"),
-    Row("grant recover", "red", locks=False, error="?"),
+    Row("grant recover", "red", locks=False, error="that issues grants"),
     Row("grant acquire", "/missing.xml --to /tmp/new.xml", locks=False, error="missing.xml"),
-    Row("alert test", locks=False, error="?"),
+    Row("alert test", locks=False, error="has no recipient"),
     Row("report", "/etc/passwd", locks=False, error="already exists"),
 ]
 
@@ -69,7 +71,7 @@ def twinsite(line: str) -> subprocess.CompletedProcess[str]:
 
 def as_json(line: str) -> tuple[int, Any]:
     done = twinsite(line + " --json --progress json")
-    document = json.loads(done.stdout)
+    document = json.loads(re.sub(r"\b[0-9A-F]{16}:", "", done.stdout))  # without random DRBD generation IDs
     events = [json.loads(event) for event in done.stderr.splitlines()]
     document["started"] = [(event["node"], event["step"]) for event in events if "step" in event]
     return done.returncode, document

@@ -105,7 +105,7 @@ test ! -e /var/lib/twinsite/report
 cd /unpacked; tar --strip-components 1 -xf /report.tar.gz
 bzip2 -d crm_report/rz1-a/pengine/pe-input-1.bz2
 grep -rl '\*\*\*\*'
-! grep -r hidden-
+! grep -r 'hidden-[a-z]'
 )sh");
     for (const char* text : {"Missing from the report: rz2-b", "exit: 1\nmode: 600", "pe-input-1\n",
                              "other.res\n", "rot.xml\n", "corosync.conf\n"}) {

@@ -154,7 +154,7 @@ TEST(ClusterContract, move) {
 
 TEST(ClusterContract, balance) {
     expect_cluster_contract(BalanceRequest{0}, [](ClusterModel& model) {
-        Json topology = Json::parse(testing::example_text());
+        Json topology = Json::parse(testing::example_text(), nullptr, true, true);
         const std::string file = model.directory.write("file", "<domain/>", 0600);
         topology = topology.flatten();
         for (Json& value : topology) {
