@@ -80,7 +80,7 @@ private:
                 fmt::format(R"("h{0}": {{"site": "s{0}", "roles": ["storage", "compute"],
                 "memory_mib": 8192, "cpus": 4, "pool": "vg0",
                 "addresses": {{"cluster": ["192.0.2.{0}"], "storage": "192.0.2.{0}"}},
-                "bmc": {{"address": "192.0.2.5{0}", "user": "u", "secret_file": "@/etc/bmc"}}}})",
+                "power": [{{"bmc": "192.0.2.5{0}", "user": "u", "secret_file": "@/etc/bmc"}}]}})",
                             n + 1));
             volumes.push_back(fmt::format(R"("v{0}": {{"number": {0}, "size_mib": 64,
                 "device": "/dev/drbd{0}", "nodes": {{"h1": "/dev/vg0/v{0}", "h2": "/dev/vg0/v{0}"}}}})",
