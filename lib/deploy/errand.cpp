@@ -101,10 +101,12 @@ void hide_shared_secrets(std::string& text) {
 
 /// Keys and other people's XML are any bytes.
 std::string to_hex(std::string_view bytes) {
+    constexpr std::string_view digits = "0123456789abcdef";
     std::string hex;
     hex.reserve(bytes.size() * 2);
     for (const char byte : bytes) {
-        hex += fmt::format("{:02x}", static_cast<unsigned char>(byte));
+        hex += digits[static_cast<unsigned char>(byte) >> 4U];
+        hex += digits[static_cast<unsigned char>(byte) & 15U];
     }
     return hex;
 }
