@@ -37,6 +37,15 @@ def admitted(name: str, lun: int = 1, login: str = "") -> bool:
     return "size:2097152" in attempt("iscsi-readcapacity16", "-i", name, f"iscsi://{login}127.0.0.1/{IQN}/{lun}").stdout
 
 
+def first_byte(block: int) -> int:
+    """Of a block of LUN 1, read below the target."""
+    page = mmap.mmap(-1, 4096)
+    disk = os.open("/dev/ubda", os.O_RDONLY | os.O_DIRECT)
+    os.preadv(disk, [page], (2 << 20) + block * 4096)
+    os.close(disk)
+    return page[0]
+
+
 class Writer:
     """Keeps writing changing patterns to one block of LUN 1, and reconnects as a guest does."""
 
@@ -49,11 +58,7 @@ class Writer:
         self.expect_progress()
 
     def on_disk(self) -> int:
-        page = mmap.mmap(-1, 4096)
-        disk = os.open("/dev/ubda", os.O_RDONLY | os.O_DIRECT)
-        os.preadv(disk, [page], (2 << 20) + self.block * 4096)
-        os.close(disk)
-        return page[0]
+        return first_byte(self.block)
 
     def expect_progress(self) -> None:
         before = self.on_disk()
@@ -98,12 +103,23 @@ def check_service_failures(writer: Writer) -> None:
     writer.expect_progress()
 
 
-def recover() -> Result:
-    pairs = "".join(f"<nvpair id='{name}' name='{name}' value='{value}'/>" for name, value in TARGET.items())
-    Path("/run/cib.xml").write_text(run("cibadmin", "--empty").replace("<resources/>", f"""<resources>
-        <primitive id='san' class='ocf' provider='twinsite' type='iscsi-target'>
-        <instance_attributes id='parameters'>{pairs}</instance_attributes></primitive></resources>"""))
-    return attempt("twinsite", "grant", "recover", "san", "--yes", env={**os.environ, "CIB_file": "/run/cib.xml"})
+def primitive(kind: str, parameters: dict[str, str]) -> str:
+    pairs = "".join(f"<nvpair id='{name}' name='{name}' value='{value}'/>" for name, value in parameters.items())
+    return f"""<primitive id='{kind}' class='ocf' provider='twinsite' type='{kind}'>
+        <instance_attributes id='{kind}-parameters'>{pairs}</instance_attributes></primitive>"""
+
+
+def recover(vm: dict[str, str] | None = None) -> Result:
+    """Without a topology, on a CIB file in which VM is running on this node."""
+    node, cib = os.uname().nodename, "/run/cib.xml"
+    resources = primitive("iscsi-target", TARGET) + (primitive("vm", vm) if vm else "")
+    empty = run("cibadmin", "--empty").replace("<nodes/>", f"<nodes><node id='1' uname='{node}'/></nodes>")
+    Path(cib).write_text(empty.replace("<resources/>", f"<resources>{resources}</resources>"))
+    if vm:
+        run("crm_simulate", "--xml-file", cib, "--node-up", node, "--op-inject", f"vm_start_0@{node}=0", "--save-input", cib)
+    env = {**os.environ, "CIB_file": cib}
+    expect(attempt("twinsite", "grant", "recover", IQN, "--yes", env=env))
+    return attempt("twinsite", "grant", "list", env=env)
 
 
 def check_target() -> None:
@@ -129,10 +145,23 @@ def check_target() -> None:
     expect(target("monitor", 10))
 
 
+def check_enabling(vm: dict[str, str]) -> None:
+    restart_target(grant_lun="")
+    expect(agent("vm", "start", {**vm, "grant_targets": ""}))
+    restart_target(grant_lun="0", grant_enforce="false")
+    expect(recover(vm), 0, "iqn.2008-11.org.linux-kvm:")
+    restart_target(grant_enforce="true")
+    run("virsh", "qemu-monitor-command", "rot", "--hmp", 'qemu-io -d virtio-disk0/virtio-backend "write -P 77 0 4k"')
+    assert first_byte(0) == 77
+    expect(agent("vm", "monitor", vm))
+
+
 def check_vm() -> None:
     vm = {**start_libvirt(), "grant_targets": IQN, "force_stop": "false", "snapshot": "/run", "snapshot_local": "true",
           "save_config_on_stop": "true"}
     expect(attempt("virsh", "create", vm["config"]), 1, "Authorization failure")
+    check_enabling(vm)
+    run("virsh", "destroy", "rot")
     expect(agent("vm", "start", vm))
     expect(agent("vm", "monitor", vm))
     first = initiator_in(run("virsh", "dumpxml", "rot"))

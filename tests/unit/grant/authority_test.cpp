@@ -4,6 +4,8 @@
 #include "tests/unit/grant/fake_service.hpp"
 #include "tests/unit/target/lio_fixture.hpp"
 
+#include <twinsite/base/handle.hpp>
+
 #include <fmt/format.h>
 #include <gmock/gmock.h>
 
