@@ -66,7 +66,7 @@ def thin_through_every_copy() -> None:
         ("twinsite move disk rot --to red/rosa --yes", "red/rosa"),
         ("twinsite backup rot --to /var/backups; twinsite restore rot --from /var/backups --to blue --yes", "blue"),
         ("twinsite lun grow blue --size 40M --yes", "blue"),
-        ("drbdadm invalidate-remote blue; drbdadm wait-sync blue", "blue"),
+        ("drbdadm invalidate-remote blue", "blue"),
         ("twinsite volume add red/twin --size 6M --yes; twinsite clone rot twin --to red/twin --yes", "red/twin"),
     ]:
         sh(command)

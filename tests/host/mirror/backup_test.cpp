@@ -154,8 +154,8 @@ TEST_F(Backups, an_increment_reads_what_changed_and_everything_when_in_doubt) {
     const std::vector<std::pair<std::string, std::string>> cases{
         {"true", "Read 14 MiB"},
         {"dd if=/dev/urandom of=/dev/drbd1 bs=512 seek=9000 count=1 oflag=direct", "Read [46] MiB"},
-        {"drbdadm disconnect red; blkdiscard -f -z -l 1M /dev/drbd1; drbdadm connect red; drbdadm "
-         "wait-sync red",
+        {"drbdadm disconnect red; blkdiscard -f -z -l 1M /dev/drbd1; drbdadm connect red; until "
+         "drbdadm dstate red | grep UpToDate/UpToDate; do sleep 0.2; done",
          "Read [46] MiB"},
         {"rm /backups/vm-rot/000003.manifest", "Read 14 MiB"},
         {"find /backups -size 4M -delete", "Read 1[24] MiB"},
