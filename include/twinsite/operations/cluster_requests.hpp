@@ -26,6 +26,7 @@ struct MoveRequest {
     bool with_lun = false;
 };
 Result<Plan> plan(Environment& env, const MoveRequest& request);
+Result<Locks> locks(Environment& env, const MoveRequest& request);
 
 struct MaintainRequest {
     std::string command{}; ///< a program and its arguments; "" for none

@@ -36,6 +36,12 @@ Result<std::string> text_with_homes(std::string text, const site::HomeChange& ch
     return text;
 }
 
+Status check_moved_topology(const site::Topology& moved) {
+    const auto findings = site::check(moved);
+    const auto error = std::ranges::find(findings, site::Severity::error, &site::Finding::severity);
+    return error == findings.end() ? Status() : fail(ErrorKind::conflict, error->problem);
+}
+
 /// Reads the file again, because it may have been edited while the cluster was waited for.
 Status store_homes(Environment& env, const site::HomeChange& change, bool distribute) {
     const Status stored =
@@ -89,16 +95,19 @@ Result<Plan> plan(Environment& env, const MoveRequest& request) {
     const std::string text = TRY(read_topology_text(env));
     const bool edits = TRY(text_with_homes(text, change)) != text;
     const site::Topology moved = site::with_homes(topology, change);
-    for (const site::Finding& finding : site::check(moved)) {
-        if (finding.severity == site::Severity::error) {
-            return fail(ErrorKind::conflict, finding.problem);
-        }
-    }
+    TRY(check_moved_topology(moved));
     const bool distribute = env.cluster.acts() && topology.node(env.node) != nullptr &&
                             env.topology_file == env.path(default_topology_file);
     TRY(distribute ? check_configuration_current(env, topology) : Status());
     Plan result = TRY(plan_apply(env, moved, {env.options.allow_restarts}));
     env.reporter.result("file_changed", false);
+    for (Step& step : result.steps) {
+        step.run = [&env, work = step.run] {
+            return work().map_error([&](const Error& error) {
+                return error.in(env.topology_file + " was not changed");
+            });
+        };
+    }
     if (edits && !result.changes_anything()) {
         env.reporter.note(fmt::format(
             "The cluster already has the new home site; {} would be changed.", env.topology_file));
@@ -127,6 +136,10 @@ Result<Plan> plan(Environment& env, const MoveRequest& request) {
                     .quiet = true});
     }
     return result;
+}
+
+Result<Locks> locks(Environment& /*env*/, const MoveRequest& /*request*/) {
+    return Locks{Locks::Mode::shared, {"topology"}};
 }
 
 } // namespace twinsite::operations
