@@ -70,10 +70,15 @@ Contest contest(const Hosts& hosts, const Standing& here, const WitnessState& se
     }
     const bool others_first =
         std::any_of(contenders.begin(), contenders.end(), [&](const auto& host) {
-            const auto contender = seen.present.find(host);
-            return contender != seen.present.end() &&
-                   (contender->second.members.contains(here.host) ||
-                    outranks(contender->second, here));
+            // One that does not reach the witness is represented by the members of its partition.
+            const bool present = seen.present.contains(host);
+            return std::ranges::any_of(seen.present, [&](const auto& other) {
+                const Presence& its = other.second;
+                return (present
+                            ? other.first == host
+                            : !here.members.contains(other.first) && its.members.contains(host)) &&
+                       (its.members.contains(here.host) || outranks(its, here));
+            });
         });
     if (others_first && here.ring_age < waits.contenders) {
         return {Right::to_wait, fmt::format("{} may continue instead", listed(contenders))};

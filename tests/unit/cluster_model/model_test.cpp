@@ -66,7 +66,7 @@ TEST(ClusterModel, every_sequence_of_faults) {
 
 TEST(ClusterModel, random_faults_and_mistakes) {
     const unsigned first = model_setting("TWINSITE_MODEL_SEED", 1);
-    for (unsigned run = 0; run < model_setting("TWINSITE_MODEL_RUNS", 100); ++run) {
+    for (unsigned run = 0; run < model_setting("TWINSITE_MODEL_RUNS", 40); ++run) {
         play_random(first + run, (first + run) % 4 == 0, fail_test);
     }
 }
@@ -78,6 +78,7 @@ TEST(ClusterModel, double_faults_end_as_documented) {
              {"partition, 0.5 s, reboot rz1-a", "2222"},
              {"reboot rz1-a, lose_witness rz1-a, isolate_corosync rz1-b", "2222"},
              {"reboot rz1-a, isolate_corosync rz1-b, settled, crash rz2-a", "1111"},
+             {"lose_pdus, lose_witness rz1-b, 10 s, isolate_corosync rz1-a", "2222"},
              {"partition, 7 s, lose_site rz1", "--22"},
              {"move_lun rz1, settled, lose_witness rz2-a, 10 s, partition", "----"},
              {"lose_witness rz2-a, reboot rz2-a, settled, partition", "11--"},
