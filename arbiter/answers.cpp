@@ -37,10 +37,13 @@ Reply Arbiter::done(const Verdict& verdict, const std::optional<Transaction>& tr
 }
 
 std::string Arbiter::copies_beside(const std::string& host) const {
+    // Also those of its lost neighbors: HOST may run VMs of a storage host that is dead.
+    Names lost = without(plan_.hosts.of(plan_.hosts.site_of(host)), members_);
+    lost.insert(host);
     std::vector<std::string> copies;
     for (const auto& [lun, its] : plan_.luns) {
         for (const std::string& here : both(its.copies, members_)) {
-            if (its.copies.contains(host) && here != host) {
+            if (!both(its.copies, lost).empty() && here != host) {
                 copies.push_back(fmt::format("{}={}", lun, here));
             }
         }

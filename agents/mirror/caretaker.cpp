@@ -324,6 +324,7 @@ bool LocalCaretaker::loss_is_accepted(const Deadline& deadline) {
 }
 
 std::string LocalCaretaker::held_back(const Observation& seen, const Deadline& deadline) {
+    undecided_ = false;
     const auto memory = memory_.load();
     if (const std::uint64_t unsent = unsent_since_verify(seen, memory.value_or(Memory{}));
         unsent > 0) {
@@ -340,6 +341,7 @@ std::string LocalCaretaker::held_back(const Observation& seen, const Deadline& d
         // DRBD promotes a connected replica without calling the fence handler.
         const auto occupied = arbitration_.is_occupied(deadline.within(clock_, timeout));
         if (occupied.proof != arbiter::Proof::refused) {
+            undecided_ = occupied.proof == arbiter::Proof::not_yet;
             return "not promoted: " + occupied.reason;
         }
     }
@@ -355,6 +357,7 @@ std::string LocalCaretaker::held_back(const Observation& seen, const Deadline& d
     if (witnessed) {
         const auto verdict =
             arbitration_.ask(arbiter::question::would_promote, deadline.within(clock_, timeout));
+        undecided_ = verdict.proof == arbiter::Proof::not_yet;
         why = verdict.proof == arbiter::Proof::given ? why : verdict.reason;
     } else if (why.empty() && !memory->loss_accepted) {
         // Told beforehand: else the cluster promotes this copy while the better one still starts.

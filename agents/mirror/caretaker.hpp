@@ -42,6 +42,8 @@ public:
     virtual std::string held_back(const Observation& seen, const Deadline& deadline) = 0;
     /// What holds it back may pass at any moment without anybody's doing.
     [[nodiscard]] virtual bool hold_may_pass(const Observation& /*seen*/) const { return false; }
+    /// The last held_back() is waiting for a decision, not reporting one.
+    [[nodiscard]] virtual bool hold_is_undecided() const { return false; }
     /// What a copy with several peers has to see to before the kernel is told to promote it.
     /// FORCED: by an operator's word.
     virtual Status prepare_promotion(const Observation& /*seen*/, bool /*forced*/,
@@ -108,6 +110,7 @@ public:
     bool must_be_told_anew(const std::string& reason) override;
     std::string held_back(const Observation& seen, const Deadline& deadline) override;
     [[nodiscard]] bool hold_may_pass(const Observation& seen) const override;
+    [[nodiscard]] bool hold_is_undecided() const override { return undecided_; }
     Status prepare_promotion(const Observation& seen, bool forced,
                              const Deadline& deadline) override;
     void withdraw(const Deadline& deadline) override;
@@ -153,6 +156,7 @@ private:
     SplitWatch split_watch_;
     ShownFacts facts_;
     Arbitration arbitration_;
+    bool undecided_ = false;
     Trouble trouble_ = Trouble::other; ///< the worst that look_after() found last
 };
 

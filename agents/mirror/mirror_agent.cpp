@@ -430,6 +430,11 @@ Outcome MirrorAgent::promote() {
             break;
         }
         if (const auto held = adapters_.caretaker.held_back(*seen, deadline_); !held.empty()) {
+            // After a failed promotion, Pacemaker restarts the replica, which leaves it Consistent.
+            if (adapters_.caretaker.hold_is_undecided()) {
+                reason = held;
+                return false;
+            }
             publish(judge(*seen));
             result = Outcome::of(ExitCode::error,
                                  fmt::format("{} is not promoted: {}", settings_.resource, held));

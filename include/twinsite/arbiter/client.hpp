@@ -31,7 +31,7 @@ inline constexpr std::string_view off = "off"; ///< HOST: it has lost its power
 /// HOST: an operator has looked, and it has no power. Refused while it shows signs of life.
 inline constexpr std::string_view confirmed = "confirmed";
 inline constexpr std::string_view dead = "dead"; ///< HOST: proven by time
-/// HOST: given, with "LUN=HOST ..." for the copies here of the LUNs that it has a copy of.
+/// HOST: given, with "LUN=HOST ..." for the copies here of the LUNs of it and its lost neighbors.
 inline constexpr std::string_view copies = "copies";
 inline constexpr std::string_view luns = "luns"; ///< VM: given, with the LUNs that it lives on
 /// LUN: given when the host of its other copy is no member here, and not proven dead either.

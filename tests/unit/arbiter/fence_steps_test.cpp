@@ -76,6 +76,10 @@ TEST_F(Service, a_contained_host_has_no_copy_promoted_here) {
     EXPECT_TRUE(steps.prove("contained", "b1"));
     EXPECT_THAT(tools.barred, ElementsAre("--promotion=mirror_blue --node=a1"))
         << "red is promoted here, and goes on";
+    tools.barred.clear();
+    EXPECT_TRUE(steps.prove("contained", "b2"));
+    EXPECT_THAT(tools.barred, ElementsAre("--promotion=mirror_blue --node=a1"))
+        << "b1 may be dead, and never be contained";
     const auto refused = steps.prove("contained", "a2");
     ASSERT_FALSE(refused);
     EXPECT_THAT(refused.error().message, HasSubstr("belongs to this site"));

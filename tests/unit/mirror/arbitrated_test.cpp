@@ -143,6 +143,10 @@ TEST_F(Arbitrated, a_copy_that_has_to_wait_is_held_back_and_not_degraded) {
     auto care = caretaker();
     EXPECT_THAT(care.held_back(drbd.now, soon()), HasSubstr("not promoted: rz2 wrote it alone"));
     EXPECT_TRUE(care.hold_may_pass(drbd.now));
+    EXPECT_FALSE(care.hold_is_undecided());
+    arbiter.says("would-promote", "not-yet 0 the witness is unavailable");
+    EXPECT_NE(care.held_back(drbd.now, soon()), "");
+    EXPECT_TRUE(care.hold_is_undecided()) << "a promotion waits instead of failing";
     arbiter.says("would-promote", "given 0 rz2-a is dead");
     EXPECT_EQ(care.held_back(drbd.now, soon()), "");
 }
