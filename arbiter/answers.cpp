@@ -314,6 +314,11 @@ Reply Arbiter::answer(const std::vector<std::string>& words) {
 Reply Arbiter::about_mirror(const std::vector<std::string>& words) {
     const std::string question = words.empty() ? "" : words[0];
     const std::string name = words.size() > 1 ? words[1] : "";
+    if (question == question::current) {
+        return has_lease() && trust_.covers(name) && !seen_.solos.contains(name)
+                   ? Reply{Proof::given, 0, "no site has unreplicated writes"}
+                   : Reply{Proof::refused, 0, "a site may have unreplicated writes"};
+    }
     // A transaction holds only if nothing has changed since SEEN_ was read.
     const auto number = parse_integer(words.empty() ? "" : words.back(), 0, INT64_MAX);
     const bool promoted = words.size() == 4 && words[2] == question::as_promoted;

@@ -36,6 +36,16 @@ arbiter::Verdict Arbitration::is_occupied(const Deadline& deadline) const {
     return verdict_on({std::string(question::occupied), lun_}, deadline);
 }
 
+bool Arbitration::awaits_fencing(const Deadline& deadline) const {
+    // By then, Pacemaker has elected a DC and scheduled the recovery.
+    constexpr Milliseconds scheduled_after{20'000};
+    const auto contact = read_contact(folders_.run, lun_);
+    return contact && contact->peer == Role::primary &&
+           clock_.now() - contact->seen < scheduled_after &&
+           verdict_on({std::string(question::current), lun_}, deadline).proof ==
+               arbiter::Proof::given;
+}
+
 Status Arbitration::report_role(Role role) const {
     return in_charge()
                ? arbiter::LocalActivity(folders_.arbiter).mark_lun(lun_, role != Role::secondary)

@@ -29,6 +29,8 @@ public:
     [[nodiscard]] arbiter::Verdict is_apart(const Deadline& deadline) const;
     /// Refused when neither the LUN nor any of its VMs can be active in another partition.
     [[nodiscard]] arbiter::Verdict is_occupied(const Deadline& deadline) const;
+    /// The promoted peer has only just been lost, and has not written without replication.
+    [[nodiscard]] bool awaits_fencing(const Deadline& deadline) const;
     /// Lets the arbiter report whether the LUN is served here.
     Status report_role(Role role) const;
     /// Both copies are the same again: neither is written alone any more.

@@ -374,6 +374,12 @@ std::string LocalCaretaker::held_back(const Observation& seen, const Deadline& d
     return fmt::format("not promoted{}: {}", witnessed ? "" : " without an operator", why);
 }
 
+bool LocalCaretaker::awaits_fencing(const Observation& seen, const Deadline& deadline) {
+    return is_on_its_own(seen) && arbitration_.in_charge() &&
+           doubt(memory_.load(), resource_).empty() &&
+           arbitration_.awaits_fencing(deadline.within(clock_, timeout));
+}
+
 /// By the witness's word, or because only the link is lost: nobody has left the cluster since the
 /// peer was seen promoted.
 bool LocalCaretaker::hold_may_pass(const Observation& seen) const {

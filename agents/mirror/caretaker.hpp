@@ -44,6 +44,10 @@ public:
     [[nodiscard]] virtual bool hold_may_pass(const Observation& /*seen*/) const { return false; }
     /// The last held_back() is waiting for a decision, not reporting one.
     [[nodiscard]] virtual bool hold_is_undecided() const { return false; }
+    /// Fencing the peer is about to end the hold, or to lower the score (fence_arbiter).
+    virtual bool awaits_fencing(const Observation& /*seen*/, const Deadline& /*deadline*/) {
+        return false;
+    }
     /// What a copy with several peers has to see to before the kernel is told to promote it.
     /// FORCED: by an operator's word.
     virtual Status prepare_promotion(const Observation& /*seen*/, bool /*forced*/,
@@ -111,6 +115,7 @@ public:
     std::string held_back(const Observation& seen, const Deadline& deadline) override;
     [[nodiscard]] bool hold_may_pass(const Observation& seen) const override;
     [[nodiscard]] bool hold_is_undecided() const override { return undecided_; }
+    bool awaits_fencing(const Observation& seen, const Deadline& deadline) override;
     Status prepare_promotion(const Observation& seen, bool forced,
                              const Deadline& deadline) override;
     void withdraw(const Deadline& deadline) override;

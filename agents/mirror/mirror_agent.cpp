@@ -155,7 +155,11 @@ Outcome MirrorAgent::monitor(bool recurring, bool recorded) {
     // First the look, which may find a split brain: the score has to know of it.
     std::vector<std::string> warnings = adapters_.caretaker.look_after(*seen, plain, deadline_);
     const Assessment now = judge(*seen);
-    publish(now);
+    // Without a promotable replica, Pacemaker would stop the LUN's VMs instead of failing over.
+    const bool held = now.score <= never && plain.score > never;
+    if (!recurring || !held || !adapters_.caretaker.awaits_fencing(*seen, deadline_)) {
+        publish(now);
+    }
     warnings.push_back(seen->detour);
     if (left_to_peer(*seen, now) || (recurring && now.state == State::promoted)) {
         if (!now.reason.empty()) {

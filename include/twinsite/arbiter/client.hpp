@@ -51,6 +51,8 @@ inline constexpr std::string_view state = "state";       ///< everything, as JSO
 /// Precedes the REVISION of end_solo if the asking replica is promoted.
 inline constexpr std::string_view as_promoted = "promoted";
 inline constexpr std::string_view evict = "evict"; ///< HOST: this member has to self-fence
+/// LUN: given if the witness vouches that the other site has no unreplicated writes.
+inline constexpr std::string_view current = "current";
 // For these two, "given" is an objection, because an older arbiter refuses what it does not know.
 /// LUN: it or one of its VMs may be active in another partition.
 inline constexpr std::string_view occupied = "occupied";

@@ -103,6 +103,16 @@ TEST_F(DoubleFaults, the_other_site_ends_a_solo_only_as_a_promoted_member) {
     EXPECT_EQ(proof(b1, {"end-solo", "red", "promoted", revision}), Proof::given);
 }
 
+TEST_F(DoubleFaults, a_replica_is_current_under_a_trusted_witness_without_a_solo) {
+    EXPECT_EQ(proof(b1, {"current", "red"}), Proof::refused);
+    trust();
+    cut();
+    EXPECT_EQ(proof(b1, {"current", "red"}), Proof::given);
+    ASSERT_EQ(proof(a1, {"go-on", "red", "9000"}), Proof::given);
+    b1.turn();
+    EXPECT_EQ(proof(b1, {"current", "red"}), Proof::refused);
+}
+
 TEST_F(DoubleFaults, a_restored_witness_counts_as_new_even_after_a_restart) {
     trust();
     cut();

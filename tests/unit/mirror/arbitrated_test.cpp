@@ -195,6 +195,20 @@ TEST_F(Arbitrated, a_connected_replica_waits_for_the_vms_of_another_partition) {
     EXPECT_EQ(caretaker().held_back(drbd.now, soon()), "not promoted: active on rz2-b");
 }
 
+TEST_F(Arbitrated, a_current_replica_keeps_its_score_while_fencing_is_scheduled) {
+    drbd.now.role = Role::secondary;
+    PeerRecord record;
+    record.contact =
+        Contact{.seen = clock.now(), .at = 1000, .peer = Role::primary, .disk = Disk::up_to_date};
+    static_cast<void>(scratch.write("run/red.peer", text_of(record)));
+    FakeArbiter arbiter(folders.arbiter);
+    EXPECT_FALSE(caretaker().awaits_fencing(drbd.now, soon()));
+    arbiter.says("current", "given 0 no site has unreplicated writes");
+    EXPECT_TRUE(caretaker().awaits_fencing(drbd.now, soon()));
+    clock.pause(Milliseconds(20'000));
+    EXPECT_FALSE(caretaker().awaits_fencing(drbd.now, soon()));
+}
+
 TEST_F(Arbitrated, a_lun_is_active_from_before_its_promotion_until_its_demotion) {
     const arbiter::LocalActivity activity(folders.arbiter);
     ASSERT_TRUE(caretaker().prepare_promotion(drbd.now, false, soon()));
