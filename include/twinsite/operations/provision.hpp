@@ -25,6 +25,7 @@ struct SyncRequest {
     bool force = false; ///< also replace files with changes that this node lacks
 };
 Result<Plan> plan(Environment& env, const SyncRequest& request);
+Result<Locks> locks(Environment& env, const SyncRequest& request);
 /// Synchronizes the reachable nodes inside a step. Fails afterwards if any other remains.
 Status sync_files(Environment& env);
 /// The same for the topology file alone, without reloading anything.

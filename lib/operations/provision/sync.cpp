@@ -150,6 +150,11 @@ Status distribute_topology(Environment& env) {
     return machines.all_reachable();
 }
 
+/// It may run during a restore, which can take hours.
+Result<Locks> locks(Environment& /*env*/, const SyncRequest& /*request*/) {
+    return Locks{Locks::Mode::shared, {"topology"}};
+}
+
 Result<Plan> plan(Environment& env, const SyncRequest& request) {
     const auto topology = std::make_shared<site::Topology>(TRY(load_topology(env)));
     const auto machines = std::make_shared<Machines>(env, *topology);
