@@ -24,12 +24,22 @@ void add_node(Settings& settings, Settings node) {
 Settings settings_in(std::string_view text) {
     Settings settings;
     std::map<std::size_t, Settings> nodes;
+    std::map<std::size_t, Settings> links;
     for (const site::CorosyncLine& line : site::parse_corosync_text(text).lines) {
         const std::string section = line.section.substr(line.section.rfind('.') + 1);
         if (section == "node") {
             nodes[line.instance][line.key] = line.value;
+        } else if (line.section == "totem.interface") {
+            links[line.instance][line.key] = line.value;
         } else if (!section.empty()) {
             settings[fmt::format("{}.{}", section, line.key)] = line.value;
+        }
+    }
+    for (auto& [instance, link] : links) {
+        const auto number = link.extract("linknumber");
+        for (const auto& [key, value] : link) {
+            settings[fmt::format("totem.interface.{}.{}", number ? number.mapped() : "0", key)] =
+                value;
         }
     }
     for (const auto& [instance, node] : nodes) {

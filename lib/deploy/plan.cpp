@@ -332,7 +332,7 @@ Step leaving_step(const Topology& topology, const std::string& node) {
 }
 
 std::vector<Step> service_steps(const Topology& topology, const Reports& reports) {
-    const bool watchdogs = topology.policy.isolation != site::Isolation::keep_home;
+    const bool uses_sbd = topology.policy.isolation == site::Isolation::majority;
     std::vector<Step> steps;
     for (const auto& [name, report] : reports) {
         const site::Node* node = topology.node(name);
@@ -342,7 +342,7 @@ std::vector<Step> service_steps(const Topology& topology, const Reports& reports
         if (needs_drbd(topology, *node)) {
             steps.push_back(systemctl(name, "disable the drbd service", {"disable", "drbd"}));
         }
-        if (watchdogs && !node->remote) {
+        if (uses_sbd && !node->remote) {
             // It cannot be started by hand: Corosync brings it.
             steps.push_back(systemctl(name, "enable sbd", {"enable", "sbd"}));
         }

@@ -29,6 +29,7 @@ EventResult deployed(Stage& stage) {
     type(script, "twinsite deploy --yes >/tmp/said; code=$?; cat /tmp/said; exit $code");
     script.run(admin, "! grep 'instead of migrated' /tmp/said");
     script.run(admin, "cibadmin -Q >/tmp/cib && ! grep node1 /tmp/cib");
+    script.run(admin, "systemctl is-active twinsite-watchdog && ! pidof sbd");
     install_guests(script);
     await_home(script, seconds(180));
     return script.done();

@@ -47,6 +47,7 @@ public:
         }
         const auto vms = read_vm_domains(topology_).readable;
         TRY(preflight(probed_ms, vms));
+        const auto sbd = TRY(sbd_steps());
         Plan plan;
         if (how_.addition && target_.text != TRY(read_topology_text(env_))) {
             plan.add(commit_step(env_, "update the topology", how_.addition));
@@ -61,6 +62,7 @@ public:
                           command_lines(migration_)));
         }
         plan.append(plan_chap_secrets(env_, topology_, vms));
+        add_commands(plan, env_, sbd);
         add_commands(plan, env_, services);
         plan.add(
             step("wait until all nodes are members", &Deployment::wait_for_members, Effect::none));
@@ -91,13 +93,6 @@ private:
             std::erase_if(checks, [](const auto& each) { return each.subject == "migration"; });
         }
         add(deploy::migration_checks(topology_, reports, env_.unix_time_ms() / 1000));
-        for (const auto& [node, report] : reports) {
-            if (topology_.policy.isolation != site::Isolation::keep_home && !report.cluster_runs &&
-                !topology_.node(node)->remote &&
-                !env_.remote.run_ok(node, {{"test", "-x", "/usr/sbin/sbd"}, {}})) {
-                checks.push_back({node, "watchdog", deploy::Verdict::error, "install sbd"});
-            }
-        }
         site::Topology complete = topology_;
         std::map<std::string, site::Xml> domains;
         for (const site::VmDomain& each : vms) {
@@ -116,6 +111,29 @@ private:
         return std::ranges::count(checks, deploy::Verdict::error, &deploy::Check::verdict) == 0
                    ? deploy::check_third_copies(topology_, reports)
                    : fail(ErrorKind::conflict, "the machines are not ready; nothing was changed");
+    }
+
+    /// The policy "majority" needs sbd. Under "arbitrated" it would occupy the watchdog.
+    Result<std::vector<deploy::Step>> sbd_steps() {
+        const site::Isolation policy = topology_.policy.isolation;
+        std::vector<deploy::Step> steps;
+        for (const site::Node& node : topology_.members()) {
+            if (policy == site::Isolation::keep_home ||
+                machines_.reports().at(node.name).cluster_runs) {
+                continue;
+            }
+            const bool installed =
+                TRY(env_.remote.run(node.name, {{"test", "-x", "/usr/sbin/sbd"}, {}})).ok();
+            if (policy == site::Isolation::majority && !installed) {
+                return fail(ErrorKind::not_installed, node.name + ": install the package sbd");
+            }
+            if (policy == site::Isolation::arbitrated && installed) {
+                steps.push_back({node.name,
+                                 "disable sbd",
+                                 {{"systemctl", "disable", "sbd"}, {}, formation_timeout}});
+            }
+        }
+        return steps;
     }
 
     Status plan_storage(Plan& plan, bool with_fencing) {

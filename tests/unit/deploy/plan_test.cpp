@@ -189,8 +189,8 @@ TEST_F(Plan, services_are_those_of_the_policy) {
                 ElementsAre("rz1-b$ systemctl disable --now corosync pacemaker corosync-qdevice"));
     const auto arbitrated =
         testing::topology_from(testing::with_arbitration(testing::example_text()));
-    EXPECT_THAT(commands(service_steps(arbitrated, reports)),
-                Contains("rz1-b$ systemctl enable --now corosync pacemaker twinsite-arbiter"));
+    EXPECT_THAT(commands(service_steps(arbitrated, reports), "rz1-b$"),
+                ElementsAre("rz1-b$ systemctl enable --now corosync pacemaker twinsite-arbiter"));
     reports["rz1-b"].cluster_runs = true;
     EXPECT_THAT(commands(service_steps(topology, reports), "rz1-b$"), IsEmpty());
 }
