@@ -523,7 +523,7 @@ void describe(auto& file, Policy& policy) {
     file.value(
         "isolation", isolation,
         {.words = {"keep-home", "majority", "arbitrated"},
-         .cib = "stonith-timeout stonith-watchdog-timeout",
+         .cib = "stonith-timeout stonith-watchdog-timeout stonith-max-attempts pcmk_off_retries",
          .help = "Response to an inter-site link failure. keep-home: each site continues with its "
                  "own LUNs, and site failover needs an operator. majority: the site with the "
                  "witness's vote takes over, and the other self-fences. arbitrated: each site "
