@@ -9,11 +9,18 @@
 #include <arpa/inet.h>
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <set>
 
 namespace twinsite::site {
 
 namespace {
+
+/// The IPv4 address that the resolver reads in TEXT, or "".
+std::string numeric_ipv4(const std::string& text) {
+    in_addr address{};
+    return ::inet_aton(text.c_str(), &address) != 0 ? ::inet_ntoa(address) : "";
+}
 
 class ValueCheck {
 public:
@@ -68,8 +75,8 @@ private:
             return;
         }
         // The resolver accepts 10.1 and 10.0.0.010, so such a cluster may be running.
-        if (in_addr legacy{}; ip_bytes(host).empty() && ::inet_aton(host.c_str(), &legacy) != 0) {
-            reject(path, fmt::format("\"{}\" is read as {}", host, ::inet_ntoa(legacy)),
+        if (ip_bytes(host).empty() && !numeric_ipv4(host).empty()) {
+            reject(path, fmt::format("\"{}\" is read as {}", host, numeric_ipv4(host)),
                    "Write four decimal numbers without leading zeros.", Severity::warning);
         }
         apply(value_rules::host(host), path, "Specify the host's IP address or DNS name.");
@@ -96,11 +103,11 @@ private:
             for (std::size_t link = 0; !node.remote && link < node.cluster_addresses.size();
                  ++link) {
                 const std::string& address = node.cluster_addresses[link];
-                if (ip_bytes(address).empty()) {
+                if (ip_bytes(address).empty() && numeric_ipv4(address).empty()) {
                     continue;
                 }
                 const std::string& first = first_on_link.emplace(link, address).first->second;
-                if (ip_bytes(first).size() != ip_bytes(address).size()) {
+                if (numeric_ipv4(first).empty() != numeric_ipv4(address).empty()) {
                     reject(fmt::format("/nodes/{}/addresses/cluster/{}", node.name, link),
                            fmt::format("Corosync link {} mixes IPv4 and IPv6: {} and {}", link,
                                        first, address),
@@ -148,6 +155,13 @@ private:
         check_drbd_name(lun, lun.name, path);
         for (const std::string& member : lun.members()) {
             check_drbd_name(lun, member, "/nodes/" + member);
+            const std::string short_name = to_lower(member.substr(0, member.find('.')));
+            if (lun.mirror.drbd == "9" && short_name.size() < member.size() &&
+                std::ranges::count(lun.members(), short_name, to_lower) > 0) {
+                reject("/nodes/" + member,
+                       fmt::format("DRBD 9 treats {} and {} as one host", member, short_name),
+                       "Rename one of them.");
+            }
         }
         if (const std::string& window = lun.mirror.verify_window; !window.empty()) {
             apply(value_rules::time_window(window).map([](auto) {}), path + "/mirror/verify_window",

@@ -88,8 +88,18 @@ def verify_pacemaker() -> None:
             validate(resource.attrib["type"], tuple(pair for pair in pairs if not pair[0].startswith("pcmk_")))
 
 
+def write_hosts(hosts: dict[str, str], topology: Object) -> None:
+    """Name resolution is not part of a topology: the names on a link get the family of its literal addresses."""
+    members = [node["addresses"]["cluster"] for node in topology["nodes"].values() if not node["remote"]]
+    for number, link in enumerate(zip(*members)):
+        if literals := [address for address in link if address not in hosts]:
+            network = f"fd00:{number}::" if ":" in literals[0] else f"10.0.{number}."
+            hosts = hosts | {name: f"{network}{200 + i}" for i, name in enumerate(link) if name in hosts}
+    write("/etc/hosts", "".join(f"{address} {name}\n" for name, address in hosts.items()))
+
+
 def verify(generator: Generator, topology: Object) -> None:
-    write("/etc/hosts", "".join(f"{address} {name}\n" for name, address in generator.hosts.items()))
+    write_hosts(generator.hosts, topology)
     for secret in generator.secrets - {""}:
         write(secret, "long-enough-secret\n")
     socket.sethostname(next(iter(topology["nodes"])))

@@ -114,6 +114,8 @@ TEST(TopologyValues, reserved_names_depend_on_the_drbd_version) {
     }
     EXPECT_EQ(places_of("value-rejected", renamed("red", "disk-1")), "");
     EXPECT_EQ(places_of("value-rejected", testing::on_drbd_9(renamed("red", "rate"))), "");
+    EXPECT_EQ(places_of("value-rejected", testing::on_drbd_9(renamed("rz2-a", "rz1-a.example"))),
+              "/nodes/rz1-a.example");
     EXPECT_EQ(places_of("value-rejected", renamed("rz1-a", "host")), "");
     EXPECT_EQ(places_of("value-rejected", testing::on_drbd_9(renamed("rz1-a", "host"))),
               "/nodes/host");
