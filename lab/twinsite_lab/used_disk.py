@@ -11,7 +11,7 @@ MOST_MIB = 256  # the rest of a larger disk stays sparse
 
 def lvm_label() -> bytes:
     """The second sector of a physical volume."""
-    body = (struct.pack("<I", 32) + b"LVM2 001" + b"guest".ljust(32, b"0") + struct.pack("<3Q", 4 * MIB, MIB, 0)).ljust(492, b"\0")
+    body = struct.pack("<I8s32s3Q", 32, b"LVM2 001", b"guest".ljust(32, b"0"), 4 * MIB, MIB, 0).ljust(492, b"\0")
     checksum = zlib.crc32(body, 0xF597A6CF ^ 0xFFFFFFFF) ^ 0xFFFFFFFF
     return b"LABELONE" + struct.pack("<QI", 1, checksum) + body
 

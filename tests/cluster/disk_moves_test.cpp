@@ -175,6 +175,12 @@ EventResult two_disks(Stage& stage) {
     must_be_refused(script, "move disk rot --to red", "vdb");
     type(script, "twinsite move disk rot:vdb --to red --yes");
     script.must(digest("rot-vdb") == data, "vdb was not copied");
+    for (const char* node : {"rz1-a", "rz2-a"}) { // half of its 8 MiB are zeros
+        script.run(
+            node,
+            R"sh(set -- $(dmsetup status $(jq -r '.luns.red.volumes["rot-vdb"].nodes["rz1-a"]' /etc/twinsite/topology.json))
+            echo "$@"; test "$4" -lt 10240)sh");
+    }
     script.run(admin, "dd if=/dev/urandom of=$(jq -r .luns.red.volumes.data.device "
                       "/etc/twinsite/topology.json) bs=1M count=4 oflag=direct");
     type(script, "twinsite restore rot --from /var/backups --to red/copy,red/data --yes");

@@ -45,5 +45,5 @@ class Recovery:
         wait_for("PostgreSQL to start", client.stored_rows, BOOT)
         lost, corruption = self.rows - client.stored_rows(), client.corruption()
         if lost or corruption:
-            raise LabError(f"the restored database lacks {len(lost)} of {len(self.rows)} rows; pg_amcheck: {corruption or 'clean'}")
-        print(f"\nThe new cluster has all {len(self.rows)} rows committed before the backup, and pg_amcheck is clean.", flush=True)
+            raise LabError(f"the restore lacks {len(lost)} of {len(self.rows)} rows; pg_amcheck: {corruption or 'clean'}")
+        print(f"\nThe new cluster has all {len(self.rows)} rows committed before the backup; pg_amcheck is clean.", flush=True)

@@ -237,12 +237,12 @@ deploy::Reports NewDisks::proven_reports() const {
 
 Result<std::vector<deploy::Step>> NewDisks::preview_preparation() const {
     const deploy::Reports reports = proven_reports();
-    auto steps = filter_steps_;
-    std::ranges::copy(deploy::pool_steps(topology_, reports), std::back_inserter(steps));
+    auto steps = deploy::pool_steps(topology_, reports);
     for (const DiskPreparation& disk : disks_) {
         std::ranges::copy(erasing_steps(disk), std::back_inserter(steps));
         add_untagging(steps, disk);
     }
+    std::ranges::copy(filter_steps_, std::back_inserter(steps));
     const auto joining = TRY(steps_to_join(machines_, topology_, reports));
     std::ranges::copy(joining, std::back_inserter(steps));
     std::ranges::copy(deploy::promotion_steps(topology_, reports), std::back_inserter(steps));
@@ -260,9 +260,10 @@ bool NewDisks::erases() const {
 }
 
 Status NewDisks::prepare() {
-    TRY(machines_.take(filter_steps_));
     TRY(machines_.take(deploy::pool_steps(topology_, machines_.reports())));
     TRY(erase_new_disks(machines_, disks_));
+    // Only now: erasing fails on a disk that the host uses, which must stay visible to its LVM.
+    TRY(machines_.take(filter_steps_));
     if (joins_) {
         machines_.look(Machines::Scope::storage);
         const auto steps = TRY(steps_to_join(machines_, topology_, proven_reports()));

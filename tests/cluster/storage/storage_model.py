@@ -48,7 +48,8 @@ class Model:
         return self.chance.choice(sorted(names))
 
     def unused(self, least_bytes: int = 0) -> str:
-        return self.pick([name for name, data in self.volumes.items() if name not in self.vms.values() and len(data) >= least_bytes])
+        used = self.vms.values()
+        return self.pick([name for name, data in self.volumes.items() if name not in used and len(data) >= least_bytes])
 
     def disk(self, vm: str) -> bytearray:
         part = re.search(r"<slice .*size=.(\d+)", Path(f"/etc/twinsite/vm/{vm}.xml").read_text())
@@ -56,7 +57,8 @@ class Model:
 
     def set_running(self, vm: str, running: bool) -> None:
         if self.running.get(vm) != running:
-            sh(f"crm_resource -r vm_{vm} --meta {'-d target-role' if running else '-p target-role -v Stopped'}; crm_resource --wait")
+            change = "-d target-role" if running else "-p target-role -v Stopped"
+            sh(f"crm_resource -r vm_{vm} --meta {change}; crm_resource --wait")
         self.running[vm] = running
 
     def drop_snapshot(self, vm: str) -> None:
