@@ -132,7 +132,7 @@ Exit show_check(const Context& context, const operations::CheckReport& checked) 
         print_capacity(*checked.capacity);
     }
     print_sentences(checked.not_compared);
-    if (checked.findings.empty()) {
+    if (exit_for(checked.findings) == Exit::fine) {
         fmt::print("{}: no {}problems found\n", context.env.topology_file,
                    checked.not_compared.empty() ? "" : "other ");
     }
