@@ -167,8 +167,9 @@ TEST_F(NodeDaemon, storms_and_restarts_of_others_cost_no_guest_and_no_memory) {
         guest_primitive a 1h | add_resources
         watched vm_a
         ip link add eth0 type veth peer eth1
-        size() { awk '/VmRSS/ { print $2 }' /proc/$(pgrep -x twinsited)/status; }
-        descriptors() { ls /proc/$(pgrep -x twinsited)/fd | wc -l; }
+        size() { awk '/VmRSS/ { print $2 }' /proc/$(pgrep -ox twinsited)/status; }
+        # The minimum, because the daemon has pipes open while it runs one of Pacemaker's tools.
+        descriptors() { for _ in 1 2 3 4; do ls /proc/$(pgrep -ox twinsited)/fd | wc -l; sleep 0.3; done | sort -n | sed -n 1p; }
         await 10 'twinsited status | grep "vm_a.*is running"'
         memory=$(size) open=$(descriptors)
         for i in $(seq 5000); do echo address add 192.0.2.9/32 dev eth0; echo address delete 192.0.2.9/32 dev eth0; done | ip -batch -

@@ -36,7 +36,7 @@ std::string joined(std::string_view code) {
 
 std::string all_code() {
     std::string code;
-    for (const char* folder : {"agents", "cli", "fencing", "lib", "ocf"}) {
+    for (const char* folder : {"agents", "cli", "fencing", "include", "lib", "ocf"}) {
         for (const auto& entry : std::filesystem::recursive_directory_iterator(root / folder)) {
             if (entry.path().extension() == ".cpp" || entry.path().extension() == ".hpp") {
                 code += joined(read_file(entry.path()).value_or(""));
