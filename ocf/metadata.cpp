@@ -6,7 +6,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <iterator>
 
 namespace twinsite::ocf {
 
@@ -34,26 +33,23 @@ std::string long_text(const Parameter& parameter) {
 }
 
 void add_content(std::string& xml, const Parameter& parameter) {
-    fmt::format_to(std::back_inserter(xml), "<content type=\"{}\"", type_name(parameter.type));
+    xml += fmt::format("<content type=\"{}\"", type_name(parameter.type));
     if (!parameter.default_value.empty()) {
-        fmt::format_to(std::back_inserter(xml), " default=\"{}\"",
-                       escape_markup(parameter.default_value));
+        xml += fmt::format(" default=\"{}\"", escape_markup(parameter.default_value));
     }
     xml += "/>\n";
 }
 
 void add_parameter(std::string& xml, const Parameter& parameter) {
-    fmt::format_to(std::back_inserter(xml), "<parameter name=\"{}\" unique=\"{}\" required=\"{}\"",
-                   parameter.name, parameter.unique_group.empty() ? 0 : 1,
-                   parameter.required ? 1 : 0);
+    xml += fmt::format("<parameter name=\"{}\" unique=\"{}\" required=\"{}\"", parameter.name,
+                       parameter.unique_group.empty() ? 0 : 1, parameter.required ? 1 : 0);
     if (!parameter.unique_group.empty()) {
-        fmt::format_to(std::back_inserter(xml), " unique-group=\"{}\"", parameter.unique_group);
+        xml += fmt::format(" unique-group=\"{}\"", parameter.unique_group);
     }
     if (parameter.reloadable) {
         xml += " reloadable=\"1\"";
     }
-    fmt::format_to(
-        std::back_inserter(xml),
+    xml += fmt::format(
         ">\n<longdesc lang=\"en\">\n{}\n</longdesc>\n<shortdesc lang=\"en\">{}</shortdesc>\n",
         escape_markup(long_text(parameter)), escape_markup(parameter.shortdesc));
     add_content(xml, parameter);
@@ -61,16 +57,15 @@ void add_parameter(std::string& xml, const Parameter& parameter) {
 }
 
 void add_action(std::string& xml, const ActionSpec& action) {
-    fmt::format_to(std::back_inserter(xml), "<action name=\"{}\" timeout=\"{}s\"", action.name,
-                   action.timeout);
+    xml += fmt::format("<action name=\"{}\" timeout=\"{}s\"", action.name, action.timeout);
     if (action.interval != 0) {
-        fmt::format_to(std::back_inserter(xml), " interval=\"{}s\"", action.interval);
+        xml += fmt::format(" interval=\"{}s\"", action.interval);
     }
     if (action.name == "monitor") {
-        fmt::format_to(std::back_inserter(xml), " depth=\"{}\"", action.depth);
+        xml += fmt::format(" depth=\"{}\"", action.depth);
     }
     if (!action.role.empty()) {
-        fmt::format_to(std::back_inserter(xml), " role=\"{}\"", action.role);
+        xml += fmt::format(" role=\"{}\"", action.role);
     }
     xml += "/>\n";
 }
