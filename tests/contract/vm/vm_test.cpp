@@ -128,6 +128,8 @@ const std::map<std::string, std::vector<std::string>>& bad_values() {
     static const std::map<std::string, std::vector<std::string>> all{
         {"config", no_path},
         {"hypervisor", no_uri},
+        {"grant_targets", {"red", "iqn.x:red=0", "iqn.x:red/1", "iqn.x:a,iqn.x:b"}},
+        {"grant_key_file", no_path},
         {"storage_wait", no_number},
         {"storage_loss_timeout", no_number},
         {"check_memory", no_boolean},

@@ -433,6 +433,25 @@ TEST_F(AgentTest, credentials_of_single_initiators_come_from_their_file) {
     EXPECT_EQ(engine.starts, 0);
 }
 
+TEST_F(AgentTest, invalid_grant_parameters_fail_a_start_but_not_a_stop) {
+    environment["OCF_RESKEY_implementation"] = "lio";
+    environment["OCF_RESKEY_allowed_initiators"] = "iqn.x:a";
+    environment["OCF_RESKEY_grant_lun"] = "0";
+    EXPECT_EQ(validate().code, ExitCode::success);
+    const ocf::Environment valid = environment;
+    const std::vector<std::pair<std::string, std::string>> mistakes{
+        {"grant_lun", "1"},        {"grant_lun", "x"},        {"grant_port", "0"},
+        {"grant_key_file", "key"}, {"implementation", "tgt"}, {"read_only_luns", "0"},
+        {"external_luns", "0"}};
+    for (const auto& [name, value] : mistakes) {
+        environment = valid;
+        environment["OCF_RESKEY_" + name] = value;
+        EXPECT_THAT(start().reason, HasSubstr("grant_")) << name;
+        EXPECT_EQ(stop().code, ExitCode::success) << name;
+    }
+    EXPECT_EQ(engine.starts, 0);
+}
+
 TEST_F(AgentTest, a_failed_start_has_the_engines_reason) {
     engine.start_result = fail(ErrorKind::conflict, "opening /dev/drbd0 for LUN 0: busy");
     EXPECT_EQ(start().code, ExitCode::error);
