@@ -48,6 +48,11 @@ Edit removing_nodes(const site::Topology& topology, const std::vector<std::strin
             edits.push_back(setting({"nodes", node.name, "id"}, std::to_string(node.id)));
         }
     }
+    for (const site::Vm& vm : topology.vms) {
+        if (std::ranges::count(names, vm.host) > 0) {
+            edits.push_back(removing({"vms", vm.name, "host"}));
+        }
+    }
     return in_sequence(std::move(edits));
 }
 
