@@ -90,6 +90,7 @@ endfunction()
 # before the shared library, which is then not needed.
 add_library(twinsite_fmt OBJECT lib/fmt/format.cpp)
 target_link_libraries(twinsite_fmt PRIVATE twinsite_options)
+target_compile_options(twinsite_fmt PRIVATE -O2) # -Os calls ceil(), which would make every program load libm
 target_include_directories(twinsite_fmt SYSTEM PRIVATE $<TARGET_PROPERTY:fmt::fmt,INTERFACE_INCLUDE_DIRECTORIES>)
 function(twinsite_carry_runtime target)
   if(NOT TWINSITE_SANITIZE)
