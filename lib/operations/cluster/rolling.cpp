@@ -195,8 +195,9 @@ Plan plan_rolling(Environment& env, const site::Topology& topology, std::vector<
     const auto shared = std::make_shared<const site::Topology>(topology);
     const char* const wait = "wait for full redundancy";
     // No other node can be drained before the one that an interrupted run left drained is back.
-    std::ranges::stable_partition(
-        visits, [&](const Visit& visit) { return visit.node == env.checkpoint.get(visiting_key); });
+    std::stable_partition(visits.begin(), visits.end(), [&](const Visit& visit) {
+        return visit.node == env.checkpoint.get(visiting_key);
+    });
     Plan result;
     for (Visit& visit : visits) {
         if (!env.checkpoint.get(visited_key(visit.node)).empty()) {

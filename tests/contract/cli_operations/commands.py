@@ -87,7 +87,7 @@ def changing_commands(path: str = "") -> Iterator[str]:
 
 
 def state() -> list[str]:
-    return [Path(file).read_text() for file in (TOPOLOGY, "/cib.xml", "/log")]
+    return [Path(file).read_text() for file in (str(TOPOLOGY), "/cib.xml", "/log")]
 
 
 def check(row: Row) -> None:
