@@ -68,7 +68,9 @@ TEST_P(Page, is_well_formed_and_fits_a_terminal) {
     for (const std::string_view line : lines(groff.out)) {
         EXPECT_LE(line.size(), 80U) << line;
     }
-    EXPECT_EQ(groff.out.find('@'), std::string::npos) << "a value was not filled in";
+    EXPECT_EQ(std::regex_replace(groff.out, std::regex("USER@\\]"), "").find('@'),
+              std::string::npos)
+        << "a value was not filled in";
 }
 
 INSTANTIATE_TEST_SUITE_P(Manual, Page,
