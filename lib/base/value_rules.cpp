@@ -64,7 +64,8 @@ Result<std::vector<unsigned char>> native_address(std::string_view text) {
     if (bytes.empty()) {
         return rejected(text, "is not an IP address");
     }
-    if (ip_bytes(canonical_address(text)) != bytes) {
+    // Both ::ffff:192.0.2.1 and the deprecated ::192.0.2.1 have a dotted canonical form.
+    if (bytes.size() != ipv4_bytes && canonical_address(text).find('.') != std::string::npos) {
         return fail(ErrorKind::invalid_config,
                     fmt::format("{} is an IPv4-mapped IPv6 address: use IPv4 notation", text));
     }
