@@ -11,7 +11,7 @@ namespace twinsite::lab {
 namespace {
 
 using std::chrono::seconds;
-using DiskMoves = OnThinPools;
+using DiskMoves = OnThinPoolsWithGrants;
 
 constexpr std::array move_steps{"copy vda",          "keep Pacemaker", "pause rosa",
                                 "switch vda",        "tell all nodes", "resume rosa",
@@ -38,7 +38,7 @@ void await_one_disk(Script& script) {
     script.run(admin, "twinsite sync");
     script.run(script.stage().heard_on("rosa"),
                "virsh domblklist rosa | grep $(grep -o 'red/[0-9]' /etc/twinsite/vm/rosa.xml) && "
-               "! virsh dumpxml rosa | grep '<mirror'");
+               "virsh dumpxml rosa | grep '<initiator' && ! virsh dumpxml rosa | grep '<mirror'");
     compare_blocks(script, "check-vm rosa");
 }
 

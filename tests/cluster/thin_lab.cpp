@@ -10,7 +10,7 @@ using std::chrono::seconds;
 
 namespace {
 
-EventResult on_thin_pools(Stage& stage) {
+EventResult on_thin_pools(Stage& stage, bool grants) {
     Script script(stage);
     if (script.run(admin, "pidof corosync || true").empty()) {
         for (const std::string& node : stage.plan().luns.at("red").replicas) {
@@ -24,6 +24,13 @@ EventResult on_thin_pools(Stage& stage) {
             | .luns.red.volumes |= with_entries(.value += {size_mib: 8, nodes: on("red_" + .key)})
             | .luns.blue.size_mib = 8 | .luns.blue.mirror.nodes = on("blue")
             ' topology.json >new && mv new topology.json)jq");
+        if (grants) {
+            script.run(admin,
+                       R"jq(cd /etc/twinsite && jq '.luns.red.target.grant_volume = "reserved"
+                | .luns.red.volumes.reserved = {number: 4, device: "/dev/drbd5", size_mib: 8,
+                    nodes: {"rz1-a": "/dev/vg0/red_reserved", "rz2-a": "/dev/vg0/red_reserved"}}
+                ' topology.json >new && mv new topology.json)jq");
+        }
         type(script, "twinsite deploy --yes >/tmp/said");
         // The judge sees one wrong byte.
         script.run(admin,
@@ -48,7 +55,13 @@ EventResult on_thin_pools(Stage& stage) {
 } // namespace
 
 void OnThinPools::SetUp() {
-    play({"thin", "a cluster on thin pools", on_thin_pools});
+    play({"thin", "a cluster on thin pools",
+          [](Stage& stage) { return on_thin_pools(stage, false); }});
+}
+
+void OnThinPoolsWithGrants::SetUp() {
+    play({"thin", "a cluster on thin pools, with grants",
+          [](Stage& stage) { return on_thin_pools(stage, true); }});
 }
 
 std::string interrupt(Script& script, const std::string& arguments, const std::string& step,

@@ -20,6 +20,12 @@ protected:
     void SetUp() override;
 };
 
+/// The target of red also enforces grants.
+class OnThinPoolsWithGrants : public OnThinPools {
+protected:
+    void SetUp() override;
+};
+
 /// `twinsite ARGUMENTS` stands at STEP during the shell line MEANWHILE, and then says WORDS.
 /// Returns all that it said.
 std::string interrupt(Script& script, const std::string& arguments, const std::string& step,
