@@ -156,17 +156,18 @@ TEST(ClusterContract, balance) {
     expect_cluster_contract(BalanceRequest{0}, [](ClusterModel& model) {
         Json topology = Json::parse(testing::example_text(), nullptr, true, true);
         const std::string file = model.directory.write("file", "<domain/>", 0600);
-        topology = topology.flatten();
-        for (Json& value : topology) {
-            if (value.dump().starts_with("\"/etc/")) {
-                const std::filesystem::path path = value.get<std::string>();
-                value = model.directory.write(path.filename().string(), "content", 0600).string();
+        const Json values = topology.flatten();
+        for (const auto& each : values.items()) {
+            if (each.value().dump().starts_with("\"/etc/")) {
+                const std::filesystem::path path = each.value().get<std::string>();
+                topology[Json::json_pointer(each.key())] =
+                    model.directory.write(path.filename().string(), "<domain/>", 0600).string();
             }
         }
-        topology = topology.unflatten();
         topology["corosync"]["key_file"] = file;
-        for (Json& vm : topology["vms"]) {
-            vm["host"] = vm["home"].get<std::string>() + "-a";
+        for (const char* vm : {"rot", "rosa"}) {
+            topology["vms"][vm]["host"] = "rz1-a";
+            topology["vms"][vm]["memory_mib"] = 100;
         }
         EXPECT_TRUE(write_note(model.env.topology_file, topology.dump(2)));
         EXPECT_EQ(model.error_of(ApplyRequest{}), "");
