@@ -92,7 +92,7 @@ private:
         if (drbd != nullptr) {
             drbd->used = true;
         }
-        if (name.empty() || names_.contains(name)) {
+        if (name.empty() || !names_.insert(name).second) {
             return refuse(members(family),
                           name.empty()
                               ? "its mirror does not set drbd_resource"
@@ -103,7 +103,6 @@ private:
         if (const Refusal no = refusal(family, name, drbd); !no.why.empty()) {
             return refuse(members(family), no.why, no.what_to_do);
         }
-        names_.insert(name);
         Lun lun;
         lun.name = name;
         read_mirror(work_, mirror, drbd, lun);
