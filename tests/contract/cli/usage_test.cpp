@@ -115,7 +115,7 @@ TEST_F(Usage, what_is_wrong_is_named_with_the_nearest_right_word) {
     };
     const Row rows[] = {
         {{"chek"}, "there is no command \"chek\"; did you mean \"check\"?"},
-        {{}, "a command is missing; there are: status, check,  "},
+        {{}, "a command is missing; there are: status, check, "},
         {{"--topolgy", "x", "check"},
          "there is no option \"--topolgy\"; did you mean \"--topology\"?"},
         {{"check", "--topolgy", "x"},
