@@ -12,6 +12,8 @@ from dataclasses import dataclass
 from functools import cache
 from pathlib import Path
 
+import tidy_batch
+
 CACHE = Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache") / "twinsite" / "clang-tidy"
 TIMEOUT = 1800  # seconds per file
 DIAGNOSTIC = re.compile(r"^(?=(?:[^\s:][^\n:]*:\d+:\d+: )?(?:error|warning): )", re.MULTILINE)
@@ -57,10 +59,14 @@ def version() -> str:
     return re.sub(r"Host CPU.*", "", text)
 
 
+def settings_of(unit: Unit) -> list[Path]:
+    """The closest first."""
+    return [file for parent in unit.file.parents if parent.is_relative_to(Path.cwd()) for file in parent.glob(".clang-tidy")]
+
+
 def stamp(unit: Unit, selected: set[Path]) -> Path:
-    settings = [parent / ".clang-tidy" for parent in unit.file.parents if parent.is_relative_to(Path.cwd())]
-    contents = [f"{file} {digest(file)} {file in selected}" for file in unit.inputs + settings if file.exists()]
-    key = "\n".join([version(), digest(Path(__file__)), *unit.flags, *contents])
+    contents = [f"{file} {digest(file)} {file in selected}" for file in unit.inputs + settings_of(unit) if file.exists()]
+    key = "\n".join([version(), digest(Path(__file__)), digest(Path(tidy_batch.__file__)), *unit.flags, *contents])
     key = re.sub(rf"(^|-I|\"){re.escape(str(Path.cwd()))}(?![^/\"\n])", r"\1.", key, flags=re.MULTILINE)
     return CACHE / hashlib.sha256(key.encode()).hexdigest()
 
@@ -78,19 +84,36 @@ def is_clean(unit: Unit, selected: set[Path]) -> bool:
     return all(": warning: " in text.splitlines()[0] for text in findings)
 
 
+def in_batches(units: list[Unit]) -> list[list[Unit]]:
+    """Batches are ordered by their first unit."""
+    alike: dict[tuple[str, ...], list[Path]] = {}
+    for unit in units:
+        alike.setdefault((*unit.flags, *map(str, settings_of(unit))), []).append(unit.file)
+    batches = [[unit for unit in units if unit.file in batch] for files in alike.values() for batch in tidy_batch.batches(files)]
+    return sorted(batches, key=lambda batch: units.index(batch[0]))
+
+
 def check(files: list[Path], keep_going: bool) -> bool:
     selected = {file.resolve() for file in files}
     commands = compile_commands()
     failed = threading.Event()
+    reported: set[Path] = set()
     CACHE.mkdir(parents=True, exist_ok=True)
 
-    def visit(unit: Unit) -> None:
+    def visit(batch: list[Unit]) -> None:
         if failed.is_set() and not keep_going:
             return
-        if not is_clean(unit, selected):
-            failed.set()
-        elif unit.inputs:
-            stamp(unit, selected).touch()
+        members = [unit.file for unit in batch]
+        suspects = set(members)
+        if len(batch) > 1:
+            suspects = selected & tidy_batch.files_with_errors(members, batch[0].flags, settings_of(batch[0]), TIMEOUT)
+        for unit in batch:  # only a finding in the source on its own counts
+            suspected = suspects & {unit.file, *unit.inputs}
+            if suspected and (suspected <= reported or not is_clean(unit, selected)):
+                reported.update(suspected)
+                failed.set()
+            elif unit.inputs:
+                stamp(unit, selected).touch()
 
     with ThreadPoolExecutor(len(os.sched_getaffinity(0))) as pool:
         units = list(pool.map(lambda file: unit_of(file, commands), (file for file in selected if file.suffix == ".cpp")))
@@ -100,5 +123,5 @@ def check(files: list[Path], keep_going: bool) -> bool:
         print(f"clang-tidy: {len(pending)} to check, {len(units) - len(pending)} cached", flush=True)
         # The most recent edit is the most likely to fail.
         pending.sort(key=lambda unit: -max(file.stat().st_mtime for file in selected & {unit.file, *unit.inputs}))
-        list(pool.map(visit, pending))
+        list(pool.map(visit, in_batches(pending)))
     return not failed.is_set()

@@ -16,6 +16,7 @@ ERRORS = [
     ("program", '#!/usr/bin/python3\ncount: int = "one"\n', "[assignment]"),
     ("new.py", "def untyped(x):\n    return x\n", "[no-untyped-def]"),
     ("new.cpp", "int* pointer = 0;\n", "modernize-use-nullptr"),
+    ("null.cpp", "int load() {\n    int* none = nullptr;\n    return *none;\n}\n", "clang-analyzer-core.NullDereference"),
     ("unused.hpp", "typedef int Number;\n", "modernize-use-using"),
     ("wrong.cpp", 'int count = "one";\n', "clang-diagnostic-error"),
 ]
