@@ -149,8 +149,10 @@ def run(image: Image, logs: Path, json_file: Path | None, recovery: Recovery | N
         with Client(image, network.database_port()) as client, Census(hosts.layout) as census:
             events = Events(hosts, client, census)
             events.first_boot()
-            backup = [("backup under load", partial(recovery.back_up, hosts, client), False)] if recovery else []
-            for event in [*backup, *events.all()]:
+            sequence = list(events.all())
+            if recovery:
+                sequence.insert(0, ("backup under load", partial(recovery.back_up, hosts, client), False))
+            for event in sequence:
                 outcomes.append(events.measure(*event))
                 print(report.table(outcomes[-1:]), flush=True)
                 require(not outcomes[-1].failures(), "; ".join(outcomes[-1].failures()))
