@@ -54,6 +54,25 @@ void kill_tree(pid_t root) {
     ::kill(root, SIGKILL);
 }
 
+/// A child that closes its stdin early must not kill us. The signal is blocked rather than ignored,
+/// because its disposition is shared with other threads that run commands.
+ssize_t write_without_sigpipe(int descriptor, std::string_view text) {
+    sigset_t blocked{};
+    sigset_t before{};
+    ::sigemptyset(&blocked);
+    ::sigaddset(&blocked, SIGPIPE);
+    ::pthread_sigmask(SIG_BLOCK, &blocked, &before);
+    const ssize_t written = ::write(descriptor, text.data(), text.size());
+    const int error = errno;
+    if (written != std::ssize(text)) {
+        const timespec immediately{};
+        ::sigtimedwait(&blocked, nullptr, &immediately);
+    }
+    ::pthread_sigmask(SIG_SETMASK, &before, nullptr);
+    errno = error;
+    return written;
+}
+
 /// The running child: feeds stdin, collects both outputs, reaps.
 class Child {
 public:
@@ -125,7 +144,7 @@ private:
     }
 
     void feed() {
-        const ssize_t put = ::write(input_.get(), text_.data(), text_.size());
+        const ssize_t put = write_without_sigpipe(input_.get(), text_);
         if (put > 0) {
             text_.remove_prefix(static_cast<std::size_t>(put));
         }
@@ -159,24 +178,6 @@ private:
     std::string_view text_;
     int status_ = 0;
     bool reaped_ = false;
-};
-
-/// A child that closes its stdin early must not kill us.
-class IgnoreSigpipe {
-public:
-    IgnoreSigpipe() {
-        struct sigaction ignore {};
-        ignore.sa_handler = SIG_IGN; // NOLINT(cppcoreguidelines-pro-type-union-access)
-        ::sigaction(SIGPIPE, &ignore, &before_);
-    }
-    IgnoreSigpipe(const IgnoreSigpipe&) = delete;
-    IgnoreSigpipe& operator=(const IgnoreSigpipe&) = delete;
-    IgnoreSigpipe(IgnoreSigpipe&&) = delete;
-    IgnoreSigpipe& operator=(IgnoreSigpipe&&) = delete;
-    ~IgnoreSigpipe() { ::sigaction(SIGPIPE, &before_, nullptr); }
-
-private:
-    struct sigaction before_ {};
 };
 
 } // namespace
@@ -225,7 +226,6 @@ Result<Output> run_watched(const Command& command, const Deadline& deadline,
     if (!input || !out || !err) {
         return fail(ErrorKind::internal, "no file descriptors left for a pipe");
     }
-    const IgnoreSigpipe guard;
     Spawn spawn;
     spawn.connect(input->read, STDIN_FILENO);
     spawn.connect(out->write, STDOUT_FILENO);

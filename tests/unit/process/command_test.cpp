@@ -37,6 +37,22 @@ TEST(Command, input_larger_than_a_pipe_comes_back_whole) {
     EXPECT_EQ(runner.run_ok({{"cat"}, text, {}}, in(Milliseconds(10000))).value(), text);
 }
 
+TEST(Command, unread_input_is_harmless_after_another_thread_has_reset_sigpipe) {
+    const testing::ScratchDirectory scratch;
+    const auto reset = [&] {
+        static_cast<void>(::signal(SIGPIPE, SIG_DFL));
+        static_cast<void>(scratch.write("go", ""));
+        return false;
+    };
+    EXPECT_TRUE(SystemCommandRunner().run_ok(
+        {{"sh", "-c", "until [ -e \"$0\" ]; do sleep 0.01; done; exec <&-; sleep 0.1",
+          scratch.path() / "go"},
+         std::string(1'000'000, 'x'),
+         {},
+         reset},
+        in(Milliseconds(10000))));
+}
+
 TEST(Command, a_program_that_does_not_read_its_input_is_fine) {
     SystemCommandRunner runner;
     EXPECT_TRUE(
