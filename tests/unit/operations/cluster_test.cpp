@@ -119,11 +119,13 @@ struct ClusterModel : testing::FakeEnvironment {
     }
 };
 
-void expect_cluster_contract(
-    const auto& request, const std::function<void(ClusterModel&)>& prepare = [](ClusterModel&) {}) {
+void expect_cluster_contract(const auto& request,
+                             const std::function<void(ClusterModel&)>& prepare = nullptr) {
     testing::expect_operation_contract([&] {
         const auto model = std::make_shared<ClusterModel>();
-        prepare(*model);
+        if (prepare) {
+            prepare(*model);
+        }
         model->env.options.wait = Milliseconds(5000);
         return testing::OperationCase{model, make_operation("request", request), [model] {
                                           return Json{model->facts, model->boots,
