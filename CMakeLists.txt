@@ -61,8 +61,6 @@ if(TWINSITE_TESTS AND NOT TWINSITE_SANITIZE)
   add_subdirectory(bench)
 endif()
 if(TWINSITE_UNITY)
-  # The vm front end needs only this file of the agent; the others would make it load libvirt.
-  set_source_files_properties(agents/vm/description.cpp DIRECTORY agents/vm PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
   include(TwinsiteUnity)
 endif()
 
