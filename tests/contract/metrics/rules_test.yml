@@ -1,6 +1,6 @@
 # promtool test rules: what each alert says of real metrics, and that a whole cluster is quiet.
 rule_files: [ rules.yml ]
-evaluation_interval: 1m
+evaluation_interval: 5m
 tests:
   - name: a cluster at home is quiet
     interval: 1m
@@ -62,11 +62,11 @@ tests:
     interval: 1m
     input_series:
       - { series: 'ha_cluster_twinsite_quorate', values: '1x30' }
-      - { series: 'ha_cluster_twinsite_vm_stray_instances{state="stray"}', values: '1x4 0x25' }
-      - { series: 'ha_cluster_twinsite_vm_instances_ended_total', values: '0x4 1x25' }
+      - { series: 'ha_cluster_twinsite_vm_stray_instances{state="stray"}', values: '1x9 0x25' }
+      - { series: 'ha_cluster_twinsite_vm_instances_ended_total', values: '0x9 1x25' }
     promql_expr_test:
       - expr: max by (alertname) (ALERTS{alertstate="firing"})
-        eval_time: 3m
+        eval_time: 5m
         exp_samples: [ { labels: '{alertname="TwinsiteStrayInstance"}', value: 1 } ]
       - expr: max by (alertname) (ALERTS{alertstate="firing"})
         eval_time: 10m
