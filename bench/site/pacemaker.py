@@ -26,7 +26,7 @@ class Root:
 
     def run(self, *argv):
         done = subprocess.run([*self.enter, *argv], capture_output=True, text=True, timeout=PATIENCE_S)
-        if done.returncode not in (0, 1):
+        if done.returncode not in (0, 1) or (done.returncode and not done.stdout):
             sys.exit(f"{' '.join(argv)} failed: {done.stderr[-500:]}")
         return done.stdout
 
