@@ -2,6 +2,10 @@
 
 import json
 import os
+import re
+import select
+import signal
+import subprocess
 from collections.abc import Callable
 
 import storage_lab as lab
@@ -60,10 +64,53 @@ def image_larger_than_the_pool() -> None:
     sh("twinsite vm remove web --confirm web --yes; twinsite volume remove red/big --confirm red/big --delete-data --yes")
 
 
-def thin_through_every_copy() -> None:
+def guest_io(vm: str, request: str) -> None:
+    """Submits REQUEST where the guest's disk controller does."""
+    sh(f"""virsh qemu-monitor-command {vm} --hmp 'qemu-io -d /machine/peripheral/virtio-disk0/virtio-backend "{request}"'""")
+
+
+def delay_discards(command: subprocess.Popen[str], device: str) -> subprocess.Popen[bytes]:
+    """Its standard error shows each discard by the sessions of COMMAND three seconds before it takes effect."""
+    command.send_signal(signal.SIGSTOP)
+    try:
+        sessions = sh(f"pgrep -x twinsite -P {command.pid}").split()
+        tracer = subprocess.Popen(["strace", "-qq", "-P", device, "--signal=none", "--trace=ioctl", "-p", ",".join(sessions),
+                                   "--inject=ioctl:delay_enter=3s"], stderr=subprocess.PIPE, bufsize=0)  # fmt: skip
+        for pid in sessions:
+            lab.wait_until(f"grep 'TracerPid:.[1-9]' /proc/{pid}/status")
+    finally:
+        command.send_signal(signal.SIGCONT)
+    return tracer
+
+
+def write_between_zero_check_and_discard() -> None:
     lab.write("red/rot", MIB, os.urandom(MIB))
+    expected, overtaken = lab.read("red/rot"), 0
+    with subprocess.Popen("twinsite move disk rot --to red/rosa --yes".split(), text=True,
+                          stdout=subprocess.PIPE, stderr=subprocess.STDOUT) as move:  # fmt: skip
+        assert move.stdout
+        output = ""
+        while "copy vda to" not in output:
+            require(line := move.stdout.readline(), output)
+            output += line
+        with delay_discards(move, lab.device("red/rosa")) as tracer:
+            assert tracer.stderr
+            while trace := tracer.stderr.read(4096):
+                if found := re.search(rb"BLKDISCARD, \[(\d+), ", trace):
+                    offset = int(found[1]) + 4096
+                    guest_io("rot", f"write -P 90 {offset} 4096")
+                    expected[offset:offset + 4096] = b"Z" * 4096
+                    overtaken += not select.select([tracer.stderr], [], [], 0)[0]
+        output += move.stdout.read()
+    require(move.returncode == 0, output)
+    require(overtaken, "no write came before its discard")
+    lab.say(f"  {overtaken} writes were discarded on the destination and had to be copied again")
+    compare({"red/rot": expected, "red/rosa": expected})
+    require_thin("red/rosa", 2)
+
+
+def thin_through_every_copy() -> None:
     for command, volume in [
-        ("twinsite move disk rot --to red/rosa --yes", "red/rosa"),
         ("twinsite backup rot --to /var/backups; twinsite restore rot --from /var/backups --to blue --yes", "blue"),
         ("twinsite lun grow blue --size 40M --yes", "blue"),
         ("drbdadm invalidate-remote blue", "blue"),
@@ -76,7 +123,7 @@ def thin_through_every_copy() -> None:
 
 def discard_by_a_guest() -> None:
     lab.write("red/twin", 0, b"x" * 4 * MIB)
-    sh("virsh qemu-monitor-command twin --hmp 'qemu-io -d /machine/peripheral/virtio-disk0/virtio-backend \"discard 0 4M\"'")
+    guest_io("twin", "discard 0 4M")
     require_thin("red/twin", 1)
 
 
@@ -93,9 +140,10 @@ def schedule_without_its_node() -> None:
     lab.TOPOLOGY.write_text(json.dumps(lab.topology() | {"backup": schedule}, indent=2))
     sh(f"twinsite sync --yes; twinsite backup --scheduled | grep 'run on {lab.PEER}'")
     require("vm-backup-overdue" in sh("twinsite --output json status || true"), "status misses a VM without a backup")
-    sh(f"ssh {lab.PEER} systemctl disable --now corosync pacemaker; crm_resource --wait")
+    sh(f"ssh {lab.PEER} pacemakerd --shutdown; crm_resource --wait")  # two nodes need its Corosync for quorum
+    lab.wait_until(f"! ssh {lab.PEER} pidof pacemakerd")
     sh("twinsite backup --scheduled | grep 'Backup 1 of vm:twin'")
-    sh(f"ssh {lab.PEER} systemctl enable --now corosync pacemaker")
+    sh(f"ssh {lab.PEER} 'setsid --fork pacemakerd >/dev/null 2>&1'")
     lab.wait_for_sync()
     require("back up" not in sh(f"ssh {lab.PEER} twinsite backup --scheduled"), "the other node repeated the backups")
     require("vm-backup-overdue" not in sh("twinsite --output json status || true"), "the backups were not recorded")
@@ -105,7 +153,7 @@ def schedule_without_its_node() -> None:
 def sequence(thin: bool) -> list[Callable[[], None]]:
     """Each builds on those before it."""
     if thin:
-        return [image_larger_than_the_pool, thin_through_every_copy, discard_by_a_guest,
+        return [image_larger_than_the_pool, write_between_zero_check_and_discard, thin_through_every_copy, discard_by_a_guest,
                 increment_after_migration_and_restart, schedule_without_its_node]  # fmt: skip
     return [restore_onto_used_extents, rollback_of_scattered_writes, grow_under_a_snapshot, reuse_of_extents,
             volume_group_of_a_guest]  # fmt: skip

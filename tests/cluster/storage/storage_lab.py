@@ -1,15 +1,21 @@
 """The two storage nodes, as seen from the first."""
 
+import functools
 import hashlib
 import json
+import re
+import select
 import subprocess
 import time
 from pathlib import Path
 from typing import Any
 
+import storage_device
+
 MIB = 1024 * 1024
 TOPOLOGY = Path("/etc/twinsite/topology.json")
 PEER = "rz2-a"
+BEGAN = time.monotonic()
 
 
 class Failure(Exception):
@@ -21,7 +27,13 @@ def require(holds: object, failure: str) -> None:
         raise Failure(failure)
 
 
+def say(text: str) -> None:
+    print(f"[{time.monotonic() - BEGAN:6.1f} s] {text}")
+
+
 def sh(line: str, data: bytes = b"") -> str:
+    if line.startswith(("twinsite", "crm_resource")):
+        say(f"  {line}")
     done = subprocess.run(["bash", "-o", "pipefail", "-ec", line], input=data, capture_output=True, timeout=600)
     require(done.returncode == 0, f"{line}: exit {done.returncode}\n{(done.stdout + done.stderr).decode()[-3000:]}")
     return done.stdout.decode()
@@ -66,11 +78,11 @@ def size(volume: str) -> int:
 
 
 def read(volume: str) -> bytearray:
-    return bytearray(subprocess.check_output(["dd", f"if={device(volume)}", "iflag=direct", "bs=1M", "status=none"], timeout=120))
+    return storage_device.read(device(volume), size(volume))
 
 
 def write(volume: str, offset: int, data: bytes) -> None:
-    sh(f"dd of={device(volume)} bs=1M iflag=fullblock oflag=direct,seek_bytes seek={offset}", data)
+    storage_device.write(device(volume), offset, data)
 
 
 def allocated_mib(volume: str) -> float:
@@ -78,16 +90,24 @@ def allocated_mib(volume: str) -> float:
     return max(int(status.split()[3]) for status in both(f"dmsetup status {entry(volume)['nodes'][PEER]}")) / 2048
 
 
-def compare(model: dict[str, bytearray]) -> None:
+@functools.cache
+def peer_reader() -> subprocess.Popen[bytes]:
+    command = ["ssh", PEER, "python3", "storage/storage_device.py"]
+    return subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, bufsize=0)
+
+
+def compare(model: dict[str, bytearray], wait: bool = True) -> None:
     """Reads the backing disks of both nodes, below DRBD."""
-    wait_for_sync()
-    script = "\n".join(
-        f"dd if={entry(name)['nodes'][PEER]} bs=1M iflag=direct,count_bytes count={len(data)} status=none | md5sum"
-        for name, data in model.items()
-    )
-    for node, output in zip(("this node", PEER), both(script)):
-        for (name, data), digest in zip(model.items(), output.split()[::2], strict=True):
-            require(digest == hashlib.md5(data).hexdigest(), f"{name} on {node} differs from the model")
+    if wait:
+        wait_for_sync()
+    peer = peer_reader()
+    assert peer.stdin and peer.stdout
+    for name, data in model.items():
+        disk, expected = entry(name)["nodes"][PEER], hashlib.sha1(data).hexdigest()
+        peer.stdin.write(f"{disk} {len(data)}\n".encode())
+        require(storage_device.digest(disk, len(data)) == expected, f"{name} on this node differs from the model")
+        require(select.select([peer.stdout], [], [], 120)[0], f"{PEER} does not answer")
+        require(peer.stdout.readline().decode().strip() == expected, f"{name} on {PEER} differs from the model")
 
 
 def deploy(thin: bool) -> None:
@@ -96,7 +116,7 @@ def deploy(thin: bool) -> None:
         config.write("ControlMaster auto\nControlPath /run/ssh-%h\nControlPersist 1h\n")
     sh(f"ssh {PEER} true &>/dev/null; tar -C /root -c .ssh | ssh {PEER} tar -C /root -x")
     require(len(set(both("head -c 8M /dev/ubda | md5sum"))) == 2, "the lab's disks are blank")
-    both("vgcreate vg0 /dev/ubd[abc]" + ("; lvcreate -y -T -L 250m vg0/thin" if thin else ""))
+    both("! vgs vg0 || exit 0; vgcreate vg0 /dev/ubd[abc]" + ("; lvcreate -y -T -L 250m vg0/thin" if thin else ""))
     new = topology()
     for node in new["nodes"].values():
         node["pool"] = "vg0/thin" if thin else "vg0"
@@ -105,4 +125,6 @@ def deploy(thin: bool) -> None:
     new["luns"]["blue"].update(size_mib=6, home="rz1")
     new["luns"]["blue"]["mirror"]["nodes"] = dict.fromkeys(new["nodes"], "/dev/vg0/blue")
     TOPOLOGY.write_text(json.dumps(new, indent=2))
-    sh("sed -i /slices/d /etc/twinsite/vm/rot.xml; mkdir -p /lab/own/backups; twinsite deploy --yes")
+    domain = Path("/etc/twinsite/vm/rot.xml")
+    domain.write_text(re.sub("(?s)<slices>.*</slices>", "", domain.read_text()))
+    sh("twinsite deploy --yes; mkdir -p /lab/own/backups")

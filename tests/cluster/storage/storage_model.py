@@ -40,7 +40,7 @@ class Model:
         self.lines: dict[str, int] = {}  # how many each operation printed the last time
         self.counts: Counter[str] = Counter()
         self.operation = ""
-        self.serial = ""
+        self.steps = 0
         self.killed = False
 
     def pick(self, names: list[str]) -> str:
@@ -69,7 +69,6 @@ class Model:
         """May kill the command and repeat it. In between, only the volume OVERWRITES may have changed."""
         line = f"twinsite {arguments} --yes"
         kill, moment, delay = self.chance.random() < KILLED_SHARE, self.chance.random(), self.chance.random() / 4
-        print(f"  {line}")
         self.killed = False
         if kill:
             with subprocess.Popen(line.split(), stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True) as command:
@@ -82,10 +81,11 @@ class Model:
             if not self.killed:
                 require(command.returncode == 0, output)
                 return output
-            print(f"  killed after: {output.splitlines()[-1]}")
+            lab.say(f"  {line}: killed after {output.splitlines()[-1:]}")
             self.counts["killed"] += 1
             lab.wait_until(f"! pgrep -x twinsite && ! ssh {lab.PEER} pgrep -x twinsite")
-            lab.compare({name: data for name, data in self.volumes.items() if name != overwrites})
+            # A volume that is being added or removed may exist on only one node, and cannot synchronize.
+            lab.compare({name: data for name, data in self.volumes.items() if name != overwrites}, wait=False)
         try:
             output = sh(line)
         except lab.Failure as failure:
@@ -101,8 +101,8 @@ class Model:
 
     def add(self) -> None:
         provided(len(self.volumes) < MOST_VOLUMES)
-        name = f"red/v{self.serial}"
-        self.run(f"volume add {name} --size {self.chance.randint(5, LARGEST_MIB)}M")
+        name = f"red/v{self.steps}"
+        self.run(f"volume add {name} --size {self.chance.randint(5, LARGEST_MIB // 2)}M")
         self.volumes[name] = bytearray(lab.size(name))
 
     def write(self) -> None:
@@ -145,7 +145,7 @@ class Model:
 
     def clone(self) -> None:
         provided(len(self.vms) < 2)
-        vm, name = self.pick(list(self.vms)), f"c{self.serial}"
+        vm, name = self.pick(list(self.vms)), f"c{self.steps}"
         to = self.unused(len(self.disk(vm)))
         self.overwrite(f"clone {vm} {name} --to {to}", to, self.disk(vm))
         self.vms[name] = to
@@ -191,18 +191,22 @@ class Model:
             require(not re.search(rf"{disk}\b", "".join(lab.both("lvs"))), f"{name} or a snapshot of it remains")
             del self.volumes[name]
 
-    def step(self, serial: str) -> None:
+    def step(self) -> None:
         weights: dict[Callable[[], None], int] = {
-            self.write: 9, self.discard: 2, self.backup: 5, self.restore: 4, self.snapshot: 3, self.rollback: 5,
+            self.write: 14, self.discard: 2, self.backup: 5, self.restore: 4, self.snapshot: 3, self.rollback: 5,
             self.add: 2, self.grow: 1, self.clone: 2, self.move: 2, self.remove: 2,
         }  # fmt: skip
-        self.serial = serial
         while True:
+            before = self.chance.getstate()
             [operation] = self.chance.choices(list(weights), list(weights.values()))
             self.operation = operation.__name__
             try:
                 operation()
             except Impossible:
                 continue
+            except BaseException:
+                self.chance.setstate(before)  # a continued run repeats this operation
+                raise
             self.counts[self.operation] += 1
+            self.steps += 1
             return lab.compare(self.volumes)
