@@ -40,7 +40,7 @@ class Hosts:
         self.page = page
         self.admin: Node = next(iter(layout.nodes.values()))
 
-    def provide_prerequisites(self, image: Image) -> None:
+    def provide_prerequisites(self, image: Image | None) -> None:
         """What the page lists under "Requirements". The bridge and the ssh login are set up at boot."""
         for node in self.layout.nodes.values():
             remote.call(node, "systemctl is-system-running --wait", timeout=300, check=False)
@@ -48,8 +48,12 @@ class Hosts:
                 remote.call(node, shlex.join(["vgcreate", pool, device_of(0)]))
         secret = pdu.secret_of(*next(iter(self.layout.topology["pdus"].items())))
         remote.call(self.admin, "umask 077 && cat >pdu.secret", input=secret + "\n")
+        if image:
+            self.provide_image(image)
+
+    def provide_image(self, image: Image) -> None:
         shutil.copyfile(image.qcow2, STATE / "debian.qcow2")
-        remote.call(self.admin, "ln -s /lab/state/debian.qcow2 . && cp /lab/state/ssh/id.pub .ssh/id_ed25519.pub")
+        remote.call(self.admin, "ln -sf /lab/state/debian.qcow2 . && cp /lab/state/ssh/id.pub .ssh/id_ed25519.pub")
 
     def type(self, start: str) -> None:
         """Runs the page's next command, which begins with START, and shows its output."""
@@ -88,7 +92,7 @@ class Hosts:
     def boot_ids(self) -> list[str]:
         return [remote.call(node, "cat /proc/sys/kernel/random/boot_id").stdout for node in self.layout.nodes.values()]
 
-    def run_in_guest(self, guest: str, program: str) -> str:
+    def run_in_guest(self, guest: str, program: str, *words: str) -> str:
         """Runs PROGRAM through the guest agent and returns its output."""
         host = self.location(f"vm_{guest}")
         result: dict[str, Any] = {}
@@ -99,7 +103,7 @@ class Hosts:
             result.update(json.loads(remote.call(host, line).stdout)["return"])
             return result
 
-        pid = ask("guest-exec", {"path": program, "capture-output": True})["pid"]
+        pid = ask("guest-exec", {"path": program, "arg": words, "capture-output": True})["pid"]
         wait_for(program, lambda: ask("guest-exec-status", {"pid": pid})["exited"], 600, interval=5)
         if result.get("exitcode") != 0:
             raise LabError(f"{program} failed: {base64.b64decode(result.get('err-data', '')).decode()[-1000:]}")

@@ -1,0 +1,1 @@
+"""A VM from its creation to a planned power-down, with the commands of the manual."""
