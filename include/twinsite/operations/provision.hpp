@@ -99,6 +99,12 @@ struct CloudInitFiles {
     }
 };
 
+/// A further new volume of a new VM.
+struct AdditionalDisk {
+    std::string image{};
+    std::int64_t size_mib = 0; ///< 0: the size of the image
+};
+
 struct AddVmRequest {
     site::VmWish vm;    ///< its config is the file to copy, if one is given
     std::string like{}; ///< a VM whose domain XML is the model
@@ -112,6 +118,15 @@ struct AddVmRequest {
     std::vector<std::string> bridges{};
     std::string osinfo = "linux2020";
     std::string cpu_model{};
+    // For a domain XML of any origin.
+    std::vector<AdditionalDisk> more_disks{};
+    std::vector<std::string> add_disks{}; ///< the same without images, as sizes such as "40G"
+    std::vector<std::string> macs{};      ///< in the order of the NICs; "" generates one
+    std::string firmware{};               ///< bios, uefi or uefi-secure
+    std::string disk_bus{};               ///< virtio, sata or scsi
+    std::vector<std::string> cdroms{};    ///< ISO images on this host; the first is the installer
+    std::int64_t max_memory_mib = 0;
+    std::int64_t max_cpus = 0;
 };
 Result<Plan> plan(Environment& env, const AddVmRequest& request);
 
