@@ -102,15 +102,21 @@ Status judge_rehearsal(const Rehearsal& rehearsal, const process::Output& output
 bool is_in_force(std::string_view in_force, std::string_view wanted) {
     const auto running = settings_in_force(in_force);
     const auto settings = settings_in(wanted);
-    return std::all_of(settings.begin(), settings.end(), [&](const auto& setting) {
-        const auto& [key, value] = setting;
-        if (!key.starts_with("totem.") && !key.starts_with("quorum.") &&
-            !key.starts_with("node ")) {
-            return true; // sections within sections have other names there
-        }
-        const auto found = running.find(key);
-        return found != running.end() && found->second == value;
+    const bool has_removed_node = std::ranges::any_of(running, [&](const auto& setting) {
+        const std::string& key = setting.first;
+        return key.starts_with("node ") && key.ends_with(".nodeid") && !setting.second.empty() &&
+               !settings.contains(key);
     });
+    return !has_removed_node &&
+           std::all_of(settings.begin(), settings.end(), [&](const auto& setting) {
+               const auto& [key, value] = setting;
+               if (!key.starts_with("totem.") && !key.starts_with("quorum.") &&
+                   !key.starts_with("node ")) {
+                   return true; // sections within sections have other names there
+               }
+               const auto found = running.find(key);
+               return found != running.end() && found->second == value;
+           });
 }
 
 std::string why_not_reloadable(std::string_view old, std::string_view wanted) {

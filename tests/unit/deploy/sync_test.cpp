@@ -67,6 +67,8 @@ TEST(Sync, knows_with_what_corosync_runs) {
     EXPECT_TRUE(is_in_force(in_force, file("3000", "10.77.1.11")));
     EXPECT_FALSE(is_in_force(in_force, file("4000", "10.77.1.11")));
     EXPECT_FALSE(is_in_force(in_force, file("3000", "10.77.1.12")));
+    EXPECT_FALSE(
+        is_in_force(in_force + "nodelist.node.1.nodeid (u32) = 2\n", file("3000", "10.77.1.11")));
     const char* link = "totem {\ninterface {\nknet_ping_timeout: 1500\nlinknumber: 1\n}\n}\n";
     EXPECT_TRUE(is_in_force("totem.interface.1.knet_ping_timeout (u32) = 1500\n", link));
     EXPECT_FALSE(is_in_force("totem.interface.0.knet_ping_timeout (u32) = 1500\n", link));
