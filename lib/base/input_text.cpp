@@ -43,4 +43,10 @@ Status check_json_nesting(std::string_view text) {
     return {};
 }
 
+Status check_json_limits(std::string_view text, std::size_t size_limit) {
+    return text.size() <= size_limit ? check_json_nesting(text)
+                                     : fail(ErrorKind::invalid_config,
+                                            fmt::format("larger than {} MiB", size_limit >> 20U));
+}
+
 } // namespace twinsite
