@@ -2,14 +2,13 @@
 #include "cli/frontend/output.hpp"
 
 #include <twinsite/config/topology_file.hpp>
+#include <twinsite/deploy/connections.hpp>
 #include <twinsite/operations/cluster_requests.hpp>
 #include <twinsite/operations/history.hpp>
 #include <twinsite/operations/locks.hpp>
 
 #include <fmt/format.h>
 
-#include <iostream>
-#include <iterator>
 #include <nlohmann/json.hpp>
 
 namespace twinsite::cli {
@@ -73,14 +72,13 @@ Exit start_rehearsal(Context& context) {
     return report(context, error, Exit::usage);
 }
 
-Exit answer_request(Context& context) {
-    const std::string text{std::istreambuf_iterator<char>(std::cin), {}};
-    const auto answer =
-        deploy::parse_errand(text, TWINSITE_VERSION).and_then([&](const deploy::Errand& request) {
-            return deploy::carry_out(request, context.env.commands, context.env.clock);
-        });
-    fmt::print("{}", deploy::to_text(answer));
-    return Exit::fine;
+void declare_on_node(Command& command) {
+    bool& stream = command.values<bool>();
+    command.options = {{"--stream", &stream, "Answer requests until the input ends"}};
+    command.action = [&stream](Context&) {
+        deploy::serve_requests(stream, TWINSITE_VERSION);
+        return Exit::fine;
+    };
 }
 
 void declare_busy(Command& command) {
@@ -107,7 +105,7 @@ void declare_busy(Command& command) {
 void add_internal_commands(Command& root) {
     root.command("rehearse", "Simulate failures on a scaled-down local copy of the cluster")
         .action = start_rehearsal;
-    root.command("on-node", "").action = answer_request;
+    declare_on_node(root.command("on-node", ""));
     declare_busy(root.command("busy", ""));
     root.command("unfinished", "").action = [](Context& context) -> Result<Exit> {
         print_json(TRY(describe_unfinished(context.env)));

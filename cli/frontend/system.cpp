@@ -1,7 +1,9 @@
 #include "cli/frontend/system.hpp"
 
 #include <twinsite/arbiter/client.hpp>
-#include <twinsite/cluster/simulation.hpp>
+#include <twinsite/base/json_input.hpp>
+#include <twinsite/cluster/scheduler.hpp>
+#include <twinsite/deploy/connections.hpp>
 #include <twinsite/deploy/session.hpp>
 #include <twinsite/quorum/votes.hpp>
 
@@ -71,17 +73,17 @@ public:
     }
 
     Result<site::ClusterState> state_in(const site::Xml& cib) override {
-        return cluster::interpret(runner_, cib, within(120)).map_error(from_cluster);
+        return scheduler_.state_in(cib).map_error(from_cluster);
     }
 
     Result<std::vector<site::Movement>> simulate(const site::Xml& cib) override {
-        return cluster::simulate(runner_, cib, within(120)).map_error(from_cluster);
+        return scheduler_.movements(cib).map_error(from_cluster);
     }
 
     site::Arbiter arbiter() override {
         const auto reply = arbiter::ask({std::string(arbiter::question::state)}, clock_, within(3));
         try {
-            return reply ? arbiter_in(Json::parse(reply->reason))
+            return reply ? arbiter_in(parse_json<Json>(reply->reason))
                          : site::Arbiter{.answers = false, .reason = reply.error().message};
         } catch (const Json::exception&) {
             return {
@@ -104,6 +106,7 @@ public:
 private:
     process::SystemCommandRunner runner_;
     SystemClock clock_;
+    cluster::Scheduler scheduler_{runner_, clock_};
     bool was_connected_ = false;
 
     [[nodiscard]] Deadline within(int seconds) const {
@@ -124,10 +127,7 @@ class SystemRemote final : public operations::Remote {
 public:
     Result<deploy::Answer> ask_one(const std::string& node, const deploy::Errand& request,
                                    Milliseconds timeout) override {
-        process::SystemCommandRunner runner;
-        SystemClock clock;
-        return deploy::send(request, node, local_host_name(), TWINSITE_VERSION, runner, clock,
-                            Deadline::after(clock, timeout));
+        return connections_.ask(node, request, timeout);
     }
 
     Result<deploy::Session> open_session(const std::string& node) override {
@@ -142,6 +142,9 @@ public:
             node, node == local_host_name() ? local : deploy::over_ssh(node, "session"),
             TWINSITE_VERSION);
     }
+
+private:
+    deploy::Connections connections_{local_host_name(), TWINSITE_VERSION};
 };
 
 std::int64_t system_time_ms() {

@@ -2,6 +2,7 @@
 #include <twinsite/base/result.hpp>
 #include <twinsite/base/text.hpp>
 #include <twinsite/cluster/configuration.hpp>
+#include <twinsite/cluster/scheduler.hpp>
 #include <twinsite/cluster/simulation.hpp>
 #include <twinsite/process/command.hpp>
 #include <twinsite/site/action_history.hpp>
@@ -45,12 +46,12 @@ Result<site::Xml> parse_answer(std::string_view text) {
 }
 
 /// What it says of CIB; MORE are further options. Error protocol when it takes no such CIB.
-Result<site::Xml> ask_scheduler(process::CommandRunner& runner, const site::Xml& cib,
+Result<site::Xml> ask_scheduler(process::CommandRunner& runner, std::string cib,
                                 const std::vector<std::string>& more, const Deadline& deadline) {
     process::Command command;
     command.argv = {"crm_simulate", "--xml-pipe", "--output-as=xml"};
     command.argv.insert(command.argv.end(), more.begin(), more.end());
-    command.input = site::to_text(cib);
+    command.input = std::move(cib);
     if (::geteuid() == 0) {
         // It works on a file, by default below /var: which may be full just when somebody asks.
         command.environment = {{"CIB_shadow_dir", "/run"}};
@@ -265,7 +266,7 @@ Result<std::vector<Movement>> parse_simulation(std::string_view xml) {
 
 Result<std::vector<Movement>> simulate(process::CommandRunner& runner, const site::Xml& cib,
                                        const Deadline& deadline) {
-    return movements_in(TRY(ask_scheduler(runner, cib, {"--run"}, deadline)));
+    return movements_in(TRY(ask_scheduler(runner, site::to_text(cib), {"--run"}, deadline)));
 }
 
 Result<std::vector<Movement>> simulate(process::CommandRunner& runner, site::Xml cib,
@@ -396,7 +397,37 @@ Result<site::ClusterState> parse_state(const Xml& cib, std::string_view answer) 
 
 Result<site::ClusterState> interpret(process::CommandRunner& runner, const Xml& cib,
                                      const Deadline& deadline) {
-    return state_of(cib, TRY(ask_scheduler(runner, cib, {}, deadline)));
+    return state_of(cib, TRY(ask_scheduler(runner, site::to_text(cib), {}, deadline)));
+}
+
+/// With --run, crm_simulate prints the same state first.
+Result<const Scheduler::Run*> Scheduler::run(const Xml& cib, bool with_movements) {
+    std::string input = site::to_text(cib);
+    for (const Run& each : runs_) {
+        if (!each.expiry.passed(clock_) && (each.movements || !with_movements) &&
+            each.input == input) {
+            return &each;
+        }
+    }
+    const Xml answer =
+        TRY(ask_scheduler(runner_, input, std::vector<std::string>(with_movements ? 1 : 0, "--run"),
+                          Deadline::after(clock_, std::chrono::minutes(2))));
+    if (runs_.size() == 2) { // the CIB before and after a change
+        runs_.pop_front();
+    }
+    runs_.push_back({std::move(input), Deadline::after(clock_, reuse_period), state_of(cib, answer),
+                     with_movements ? std::optional(movements_in(answer)) : std::nullopt});
+    return &runs_.back();
+}
+
+Result<site::ClusterState> Scheduler::state_in(const Xml& cib) {
+    const std::scoped_lock guard(mutex_);
+    return TRY(run(cib, false))->state;
+}
+
+Result<std::vector<Movement>> Scheduler::movements(const Xml& cib) {
+    const std::scoped_lock guard(mutex_);
+    return TRY(run(cib, true))->movements.value_or(std::vector<Movement>());
 }
 
 } // namespace twinsite::cluster

@@ -2,6 +2,7 @@
 #include "lib/deploy/protocol.hpp"
 
 #include <twinsite/base/file.hpp>
+#include <twinsite/base/json_input.hpp>
 #include <twinsite/base/text.hpp>
 #include <twinsite/deploy/errand.hpp>
 #include <twinsite/deploy/generations.hpp>
@@ -139,9 +140,9 @@ std::string dumped(const Json& json) {
 
 /// READ on TEXT as JSON. The library says by exceptions what is wrong.
 template <typename T, typename Function>
-Result<T> parsed(std::string_view text, const Function& read) {
+Result<T> parsed(std::string_view text, std::size_t limit, const Function& read) {
     try {
-        return read(Json::parse(text));
+        return read(parse_json<Json>(text, limit));
     } catch (const Json::exception& error) {
         return fail(ErrorKind::protocol,
                     fmt::format("the message cannot be parsed: {}", printable(error.what(), 200)));
@@ -235,7 +236,7 @@ NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(LibvirtReport, credentials, host_name, host_u
 // A question that an older caller does not know is not asked.
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(Questions, disks, mirrors, addresses, files,
                                                 watchdog, hypervisors, inventory, pools, libvirt,
-                                                only_files)
+                                                only_files, versions)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(DiskReport, device, size_mib, holds, blank, missing, error)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(MirrorReport, name, copy, promoted, error)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(FileState, digest, modified_ms)
@@ -261,7 +262,7 @@ std::string to_text(const Errand& errand, std::string_view version) {
 }
 
 Result<Errand> parse_errand(std::string_view text, std::string_view version) {
-    return parsed<Errand>(text, [&](const Json& json) -> Result<Errand> {
+    return parsed<Errand>(text, json_request_limit, [&](const Json& json) -> Result<Errand> {
         const Json offer = json.value("protocol", Json::object());
         TRY(negotiate({offer.value("oldest", 1), offer.value("newest", 1),
                        offer.value("release", json.at("twinsite").get<std::string>())},
@@ -290,7 +291,7 @@ std::string to_text(const Result<Answer>& answer) {
 }
 
 Result<Answer> parse_answer(std::string_view text) {
-    return parsed<Answer>(text, [](const Json& json) -> Result<Answer> {
+    return parsed<Answer>(text, json_size_limit, [](const Json& json) -> Result<Answer> {
         if (json.contains("error")) {
             const Json& error = json.at("error");
             const auto* kind = std::find(error_kinds.begin(), error_kinds.end(),

@@ -6,6 +6,7 @@
 #include <twinsite/base/bounded.hpp>
 #include <twinsite/base/file.hpp>
 #include <twinsite/base/handle.hpp>
+#include <twinsite/base/json_input.hpp>
 #include <twinsite/base/text.hpp>
 #include <twinsite/base/tool_commands.hpp>
 #include <twinsite/deploy/generations.hpp>
@@ -97,14 +98,20 @@ std::string card_towards(const std::string& address, process::CommandRunner& run
 }
 
 Status ping(const std::string& address, std::int64_t size, process::CommandRunner& runner,
-            const Clock& clock) {
+            const Clock& clock, const char* count = "2") {
     return runner
-        .run_ok({.argv = {"ping", "-n", "-q", "-c", "2", "-i", "0.2", "-W", "1", "-M", "do", "-s",
+        .run_ok({.argv = {"ping", "-n", "-q", "-c", count, "-i", "0.2", "-W", "1", "-M", "do", "-s",
                           std::to_string(size), address},
                  .input = {},
                  .environment = {}},
                 Deadline::after(clock, timeout))
         .map([](const std::string&) {});
+}
+
+bool has_pacemaker_remote(process::CommandRunner& runner, const Clock& clock) {
+    return runner
+        .run_ok({{"pacemaker-remoted", "--version"}, {}, {}}, Deadline::after(clock, timeout))
+        .has_value();
 }
 
 void look_at_cluster(NodeReport& report, process::CommandRunner& runner, const Clock& clock) {
@@ -115,7 +122,8 @@ void look_at_cluster(NodeReport& report, process::CommandRunner& runner, const C
             Deadline::after(clock, timeout)),
         read_file(corosync_file), read_file(fmt::format("{}/cib.xml", cib_folder)));
     if (!report.cluster_runs && !report.sample_cluster &&
-        report.versions.contains("Pacemaker Remote")) {
+        (report.versions.empty() ? has_pacemaker_remote(runner, clock)
+                                 : report.versions.contains("Pacemaker Remote"))) {
         // Pacemaker's tools work there only through a member's connection.
         const auto name =
             runner.run_ok({{"crm_attribute", "--name=cluster-name", "--query", "--quiet"}, {}, {}},
@@ -188,7 +196,7 @@ Result<std::vector<std::string>> signatures(const std::string& device,
         {.argv = {"wipefs", "--json", "--no-act", device}, .input = {}, .environment = {}},
         Deadline::after(clock, storage_timeout)));
     std::vector<std::string> types;
-    const auto json = nlohmann::json::parse(text, nullptr, false);
+    const auto json = try_parse_json<nlohmann::json>(text);
     const auto list = json.is_object() ? json.find("signatures") : json.end();
     if (!json.is_object() || list == json.end() || !list->is_array()) {
         return fail(ErrorKind::protocol, "cannot parse the output of wipefs for " + device);
@@ -272,7 +280,10 @@ ReachReport look_for(const std::string& address, process::CommandRunner& runner,
     const auto text = read_file(fmt::format("/sys/class/net/{}/mtu", card));
     const std::int64_t mtu =
         text ? parse_integer(trim(*text), 68, 65536).value_or(usual_mtu) : usual_mtu;
-    const auto whole = ping(address, mtu - headers, runner, clock);
+    auto whole = ping(address, mtu - headers, runner, clock, "1");
+    if (!whole) {
+        whole = ping(address, mtu - headers, runner, clock);
+    }
     if (whole) {
         return {.address = address, .error = {}};
     }
@@ -309,7 +320,9 @@ NodeReport look(const Questions& questions, process::CommandRunner& runner, Cloc
     report.name = ::uname(&system) == 0 ? system.nodename : "";
     const auto said = split(value_in("/etc/os-release", "PRETTY_NAME="), "\"");
     report.system = said.empty() ? "an unknown system" : printable(said.front());
-    report.versions = look_for_programs(runner, clock);
+    if (questions.versions) {
+        report.versions = look_for_programs(runner, clock);
+    }
     const auto memory =
         parse_integer(split(value_in("/proc/meminfo", "MemTotal:") + " 0").front(), 0, INT64_MAX);
     report.memory_mib = memory.value_or(0) / 1024;

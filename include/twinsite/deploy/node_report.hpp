@@ -48,6 +48,7 @@ struct Questions {
     bool pools = false; ///< as part of the inventory
     bool libvirt = false;
     bool only_files = false; ///< skip the probes that are otherwise always made
+    bool versions = true;
     bool operator==(const Questions&) const = default;
 };
 

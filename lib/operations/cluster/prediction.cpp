@@ -45,8 +45,11 @@ Result<Prediction> predict_change(Environment& env, site::Xml before, site::Xml 
     Prediction prediction;
     prediction.changes = site::differences(before, after);
     if (!prediction.changes.empty()) {
-        const auto anyway = TRY(env.cluster.simulate(before));
         prediction.movements = TRY(env.cluster.simulate(after));
+        prediction.interruptions = site::interruptions(prediction.movements, {}, before, after);
+    }
+    if (!prediction.interruptions.empty()) {
+        const auto anyway = TRY(env.cluster.simulate(before));
         prediction.interruptions = site::interruptions(prediction.movements, anyway, before, after);
     }
     if (!env.cluster.acts()) { // in a file, every node appears to need fencing

@@ -199,8 +199,9 @@ private:
         env_.reporter.activity(env_.node, "test the connections for live migration");
         std::map<std::string, deploy::Errand> requests;
         for (const site::Node& node : topology_.nodes) {
-            requests[node.name].look.emplace().hypervisors =
-                deploy::questions_for(topology_, node).hypervisors;
+            deploy::Questions& questions = requests[node.name].look.emplace();
+            questions.versions = false;
+            questions.hypervisors = deploy::questions_for(topology_, node).hypervisors;
         }
         for (const auto& [node, answer] : env_.remote.ask_each(requests, formation_timeout)) {
             const std::string& problem =
@@ -252,7 +253,7 @@ Status verify_service(Environment& env, const site::Topology& topology) {
     const Deadline deadline = env.deadline(env.options.wait.value_or(std::chrono::minutes(1)));
     StatusReport status = TRY(read_status(env, topology, false));
     while (!is_in_service(status) && env.cluster.acts() && !deadline.passed(env.clock)) {
-        env.clock.pause(Milliseconds(2000));
+        env.clock.pause(Milliseconds(1000));
         status = TRY(read_status(env, topology, false));
     }
     std::erase_if(status.findings, [](const site::Finding& each) { // this very operation

@@ -135,7 +135,8 @@ Status Machines::check_new_secrets() const {
     for (const std::string& path : new_secrets_) {
         std::map<std::string, deploy::Errand> requests;
         for (const site::Node& node : topology_.nodes) {
-            requests[node.name] = {{}, {{{"test", "-e", path}, {}}}, deploy::Questions()};
+            requests[node.name].run = {{"test", "-e", path}, {}};
+            requests[node.name].look.emplace().versions = false;
         }
         for (const auto& [node, answer] : env_.remote.ask_each(requests, node_probe_timeout)) {
             if (answer && answer->output.ok() && answer->report.cluster == topology_.cluster) {
@@ -183,6 +184,7 @@ void Machines::look(Scope scope) {
             questions.addresses.clear();
             questions.hypervisors.clear();
         }
+        questions.versions = scope == Scope::everything;
         questions.inventory = scope == Scope::everything;
         questions.libvirt = node.compute && scope != Scope::storage;
         questions.files = files_[node.name];
@@ -254,7 +256,8 @@ Status Machines::write_files(bool force) {
             write.push_back(succession.records.at(node));
         }
     }
-    for (const auto& requests : rounds) {
+    for (auto& requests : rounds) {
+        std::erase_if(requests, [](const auto& each) { return each.second.write.empty(); });
         for (const auto& [node, answer] : env_.remote.ask_each(requests, node_probe_timeout)) {
             if (!answer) {
                 return fail(answer.error().in(node));
