@@ -15,6 +15,7 @@ from xml.etree import ElementTree
 from . import bmc, files, instances, keeper, machine, network, pdu, power, programs, remote, root, used_disk, witness
 from . import node as nodes
 from .layout import CACHE, COMMAND, INSTALLED, NETWORKS, NODE_MIB, SOURCE, STATE, STOCK, LabError, Layout, current
+from .life_cycle import scenario as life_cycle
 from .quick_start import image, scenario
 from .quick_start.recovery import Recovery
 from .real_guest import RealGuests
@@ -168,6 +169,11 @@ def quick_start(arguments: argparse.Namespace) -> None:
     finally:
         if not arguments.keep:
             down()
+
+
+def run_command(words: list[str]) -> None:
+    arguments = parser().parse_args(words)
+    arguments.function(arguments)
 
 
 def lay_out_topology(arguments):
@@ -414,6 +420,10 @@ def parser():
     command.add_argument("--logs", type=Path, default=CACHE / "failed-quick-start", help="directory for the logs of a failed run")
     command.add_argument("--restore", action="store_true", help="also back up the guest and restore it into a new lab")
     command.add_argument("--keep", action="store_true", help="leave the lab running afterwards")
+    if not INSTALLED:  # it reads the manual
+        command = add("life-cycle", lambda a: life_cycle.run(a, run_command), "take a Debian guest through its life cycle")
+        add_programs(command)
+        life_cycle.add_options(command)
     add("instances", lambda arguments: instances.require_single(current()), "fail if a guest has more than one qemu process")
     command = add("check", check, "whether a lab can come up here")
     command.add_argument("--memory-mib", type=int, default=LAB_MIB)

@@ -29,7 +29,7 @@ def start(layout, name, mac, addresses, script, memory_mib):
                                    start_new_session=True, env=kernel.environment(STATE / "memory"))  # fmt: skip
     (STATE / "pids" / name).write_text(f"{process.pid}\n")
     network.prefer(process.pid)
-    deadline = time.monotonic() + 60
+    deadline = time.monotonic() + (240 if (own / "systemd").exists() else 60)
     while not (own / "serves").exists():
         if process.poll() is not None or time.monotonic() > deadline:
             raise LabError(f"{name} does not serve: see {log_path}")

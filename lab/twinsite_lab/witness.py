@@ -5,7 +5,7 @@ import time
 import uuid
 from urllib.parse import urlsplit
 
-from . import network, small_node
+from . import network, small_node, witness_host
 from .layout import CACHE, INSTALLED, STATE, LabError
 
 NAME = "witness"
@@ -84,6 +84,9 @@ def start(layout):
         return
     own = STATE / "node" / NAME
     own.mkdir(parents=True)
+    if "host" in layout.topology["witness"]:
+        witness_host.start(layout, NAME, MAC, address)
+        return
     if is_etcd(layout):
         shutil.copy(find_etcd(), own / "etcd")
     ports = [str(urlsplit(url).port or ETCD_PORT) for url in layout.topology["witness"].get("etcd", [])]
