@@ -1,5 +1,6 @@
 #include "lib/mirror/reports.hpp"
 
+#include <twinsite/base/json_input.hpp>
 #include <twinsite/base/text.hpp>
 #include <twinsite/mirror/decision.hpp>
 #include <twinsite/mirror/observation.hpp>
@@ -211,7 +212,7 @@ void take_connection_state(const std::string& word, Peer& peer, PeerVolume& volu
 } // namespace
 
 Result<Observation> parse_status(std::string_view output, std::string_view resource) {
-    const Json all = Json::parse(output, nullptr, false);
+    const Json all = try_parse_json<Json>(output);
     if (!all.is_array()) {
         return fail(ErrorKind::protocol, "unexpected output from drbdsetup status --json");
     }

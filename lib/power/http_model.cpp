@@ -1,4 +1,4 @@
-#include <twinsite/base/input_text.hpp>
+#include <twinsite/base/json_input.hpp>
 #include <twinsite/base/text.hpp>
 #include <twinsite/power/http_model.hpp>
 
@@ -20,7 +20,7 @@ Result<json> parse(std::string_view text) {
     if (const auto shallow = check_json_nesting(text); !shallow) {
         return fail(ErrorKind::protocol, "the device's response is " + shallow.error().message);
     }
-    auto document = json::parse(text, nullptr, false);
+    auto document = try_parse_json<json>(text);
     if (document.is_discarded()) {
         return fail(ErrorKind::protocol, "the device's response is not JSON");
     }

@@ -2,6 +2,7 @@
 
 #include <twinsite/base/file.hpp>
 #include <twinsite/base/format_version.hpp>
+#include <twinsite/base/json_input.hpp>
 #include <twinsite/operations/locks.hpp>
 
 #include <fmt/format.h>
@@ -33,7 +34,7 @@ UnfinishedOperation unfinished_from_json(const Json& json) {
 Result<OperationRecord> read_record_file(const std::filesystem::path& file) {
     const std::string text = TRY(read_file(file, 16 * default_file_limit));
     try {
-        const Json json = Json::parse(text);
+        const Json json = parse_json<Json>(text);
         TRY(check_json_version(json, file.string()));
         return OperationRecord{unfinished_from_json(json), json.at("updated"), json.at("values")};
     } catch (const Json::exception&) {
@@ -45,7 +46,7 @@ Result<Json> parse_node_answer(const Result<deploy::Answer>& answer) {
     if (!answer) {
         return fail(answer.error());
     }
-    Json json = Json::parse(answer->output.out, nullptr, false);
+    Json json = try_parse_json<Json>(answer->output.out);
     if (answer->output.exit_code == 2 && !json.contains("version")) {
         return fail(ErrorKind::not_installed,
                     "its release of twinsite does not support this request");

@@ -3,6 +3,7 @@
 
 #include <twinsite/base/file.hpp>
 #include <twinsite/base/format_version.hpp>
+#include <twinsite/base/json_input.hpp>
 #include <twinsite/operations/locks.hpp>
 
 #include <fcntl.h>
@@ -34,7 +35,7 @@ void rotate_journal(const Environment& env) {
 
 Result<std::pair<std::string, HistoryEvent>> parse_journal_line(std::string_view line) {
     try {
-        const Json json = Json::parse(line);
+        const Json json = parse_json<Json>(line);
         TRY(check_json_version(json, "an entry"));
         return std::pair(json.at("id").get<std::string>(), event_from_json(json));
     } catch (const Json::exception&) {
