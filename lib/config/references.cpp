@@ -152,6 +152,42 @@ void check_grant_references(const site::Topology& topology, const Names& volumes
     }
 }
 
+/// NAMES is a list at PATH in which each of the KNOWN may appear once.
+void check_name_list(const std::vector<std::string>& names, const Names& known,
+                     const std::string& path, Findings& findings) {
+    std::unordered_set<std::string_view> seen;
+    for (std::size_t i = 0; i < names.size(); ++i) {
+        known.need(names[i], below(path, i));
+        if (names[i].empty() || !seen.insert(names[i]).second) {
+            findings.add("schema-invalid", below(path, i),
+                         names[i].empty() ? "the name is empty"
+                                          : fmt::format("{} is listed twice", printable(names[i])),
+                         "Remove this entry.");
+        }
+    }
+}
+
+void check_rule_references(const site::Topology& topology, const Names& nodes, const Names& vms,
+                           Findings& findings) {
+    for (const site::AntiAffinity& rule : topology.anti_affinity) {
+        check_name_list(rule.vms, vms, below(below("/anti_affinity", rule.name), "vms"), findings);
+    }
+    for (const site::Vm& vm : topology.vms) {
+        if (vm.allowed_hosts.empty()) {
+            continue;
+        }
+        const std::string path = below(below("/vms", vm.name), "allowed_hosts");
+        check_name_list(vm.allowed_hosts, nodes, path, findings);
+        for (const std::string& host : vm.allowed_hosts) {
+            if (const site::Node* node = topology.node(host); node != nullptr && !node->compute) {
+                findings.add("schema-invalid", path,
+                             fmt::format("{} does not have the compute role", host),
+                             "List only compute nodes.");
+            }
+        }
+    }
+}
+
 } // namespace
 
 void check_references(const site::Topology& topology, Findings& findings) {
@@ -232,6 +268,7 @@ void check_references(const site::Topology& topology, Findings& findings) {
         nodes.need(topology.backup.nodes[i], below("/backup/nodes", i));
     }
     check_grant_references(topology, volumes, findings);
+    check_rule_references(topology, nodes, vms, findings);
     find_cycle(topology, findings);
 }
 

@@ -170,6 +170,10 @@ void check_rules(ObjectReader& object, const site::Vm& vm, Findings& findings) {
         findings.add("schema-invalid", object.at("luns"), "a VM needs at least one LUN",
                      "List the LUNs that hold its disks.");
     }
+    if (vm.allowed_hosts.empty() && object.has("allowed_hosts", JsonKind::array)) {
+        findings.add("schema-invalid", object.at("allowed_hosts"), "no host is allowed",
+                     "List at least one host, or omit \"allowed_hosts\" to allow all.");
+    }
 }
 
 void check_rules(ObjectReader& object, const site::Policy& policy, Findings& findings) {

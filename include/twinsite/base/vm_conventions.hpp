@@ -18,6 +18,9 @@ inline constexpr const char* start_refused = "start_refused";
 inline constexpr const char* required_disk = "required_disk";
 /// The device ("vda") that is being copied. A migration cancels the copy.
 inline constexpr const char* block_copy = "block_copy";
+/// Set by the agent from a start until a requested stop, if the VM must not restart after a
+/// failure. A start that finds it is a recovery, and is refused.
+inline constexpr const char* active = "guest_active";
 
 } // namespace twinsite::vm_attribute
 

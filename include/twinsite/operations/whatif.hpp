@@ -19,6 +19,7 @@ struct WhatIfReport {
     site::Outcome outcome{};
     std::optional<site::Outcome> after_go_live{};
     std::optional<std::vector<site::Finding>> capacity{}; ///< only with added VMs
+    std::vector<std::string> failed_nodes{};
 
     /// Whether all VMs end up running and fit.
     [[nodiscard]] bool survives() const;
@@ -34,6 +35,8 @@ struct LiveWhatIfReport {
     std::vector<std::string> vms_waiting;
     bool quorum_lost = false;
     bool needs_go_live = false;
+    std::vector<std::string> failed_nodes{};
+    site::Outcome outcome{};
 
     [[nodiscard]] bool survives() const { return vms_down.empty() && vms_waiting.empty(); }
 };

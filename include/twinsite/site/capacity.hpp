@@ -37,8 +37,10 @@ struct LossReport {
     Packing packing = Packing::fits; ///< whether "does not fit" is proven
     std::int64_t displaced_mib = 0;
     std::int64_t free_mib = 0; ///< in the place they should go to
-    /// Which VM of a converged LUN finds no room beside the other copy; "" elsewhere.
+    /// Which VM of those that are bound to certain hosts finds no room; "" elsewhere.
     std::string reason;
+    /// VMs for which the placement rules leave no host. They do not count for the verdict.
+    std::vector<std::string> excluded_vms{};
 };
 
 /// The largest VM that may still be added with this home: it runs there when nothing fails, pushes

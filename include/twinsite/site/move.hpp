@@ -67,4 +67,14 @@ Balance balance(const Topology& topology, const Load& load, std::size_t most);
 /// With as many moves as are useful.
 Balance balance(const Topology& topology, const Load& load);
 
+struct BalanceLimits {
+    std::optional<std::size_t> max_moves{};
+    bool within_site = false; ///< no LUN moves
+    /// The hosts of manually moved VMs, by VM. They are not moved to another host of their site.
+    std::map<std::string, std::string> moved{};
+};
+Balance balance_within(const Topology& topology, const Load& load, const BalanceLimits& limits);
+/// TOPOLOGY with the MOVED VMs on those hosts, and all others where they were.
+Topology with_hosts(Topology topology, const std::map<std::string, std::string>& moved);
+
 } // namespace twinsite::site

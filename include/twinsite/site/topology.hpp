@@ -191,12 +191,24 @@ struct Vm {
     std::string group;                        ///< VMs of one group stay in one site
     std::string host;                         ///< preferred host, "" to let twinsite spread the VMs
     bool backup = true;                       ///< included in scheduled backups
+    std::vector<std::string> allowed_hosts{}; ///< empty: all compute nodes
+    bool restart_on_failure = true;           ///< of the guest, its host or its site
+    bool restart_on_shutdown = true;          ///< after the guest has powered itself off
 
     /// Never the grant volume.
     [[nodiscard]] bool uses(const Lun& lun, const Volume& volume) const;
     /// Its LUNs, or where it uses only some volumes of one those: "red", "blue/data".
     [[nodiscard]] std::vector<std::string> disks() const;
     bool operator==(const Vm&) const = default;
+};
+
+/// VMs that must not share a host, or a site.
+struct AntiAffinity {
+    std::string name{};
+    std::vector<std::string> vms{};
+    bool by_site = false;
+    bool strict = false; ///< a VM stays stopped rather than break the rule
+    bool operator==(const AntiAffinity&) const = default;
 };
 
 enum class Isolation { keep_home, majority, arbitrated };
@@ -260,6 +272,12 @@ struct BackupSchedule {
     bool operator==(const BackupSchedule&) const = default;
 };
 
+struct BalanceSchedule {
+    std::int64_t max_moves = 0; ///< per run; 0: no scheduled balancing
+    std::string window{};       ///< "22:00-05:00", local time; "" for any time
+    bool operator==(const BalanceSchedule&) const = default;
+};
+
 struct Topology {
     std::string cluster;
     std::vector<std::string> sites;
@@ -274,6 +292,8 @@ struct Topology {
     Wire wire;
     std::string drbd{}; ///< the version of mirrors that name none; "" when not stated
     BackupSchedule backup{};
+    std::vector<AntiAffinity> anti_affinity{};
+    BalanceSchedule balance{};
 
     [[nodiscard]] const Node* node(std::string_view name) const;
     /// The nodes that run Corosync and have a vote: all but the remote ones.

@@ -393,6 +393,26 @@ void describe(auto& file, Lun& lun) {
 
 // ---- vms.V
 
+void describe_rules(auto& file, Vm& vm) {
+    file.value("allowed_hosts", vm.allowed_hosts,
+               {.form = Form::reference,
+                .low = 1,
+                .help = "The only hosts that may run this VM, even after a failure. Default: all "
+                        "compute nodes"});
+    file.value(
+        "on_failure", vm.restart_on_failure,
+        {.words = {"restart", "stop"},
+         .default_value = true,
+         .cib = "restart_on_failure",
+         .help = "Whether the VM restarts or stays stopped after it, its host or its site fails"});
+    file.value(
+        "on_shutdown", vm.restart_on_shutdown,
+        {.words = {"restart", "stop"},
+         .default_value = true,
+         .cib = "restart_on_shutdown",
+         .help = "Whether the VM restarts or stays stopped after the guest powers itself off"});
+}
+
 void describe(auto& file, Vm& vm) {
     file.value("home", vm.home,
                {.required = true,
@@ -456,6 +476,17 @@ void describe(auto& file, Vm& vm) {
          .help = "Preferred host in the home site. By default, VMs are spread across the hosts"});
     file.value("backup", vm.backup,
                {.default_value = true, .help = "Include this VM in scheduled backups"});
+    describe_rules(file, vm);
+}
+
+void describe(auto& file, AntiAffinity& rule) {
+    file.value("vms", rule.vms,
+               {.required = true, .form = Form::reference, .help = "The VMs to keep apart"});
+    file.value("scope", rule.by_site,
+               {.words = {"site", "host"}, .help = "What no two of these VMs may share"});
+    file.value("strict", rule.strict,
+               {.help = "Stop a VM rather than break the rule. false: the rule is broken while a "
+                        "failure or a drain leaves no alternative"});
 }
 
 // ---- for the whole cluster
@@ -516,6 +547,18 @@ void describe(auto& file, BackupSchedule& backup) {
                {.form = Form::reference,
                 .help = "Nodes that may run the schedule; the first one that is online does. "
                         "Default: all compute nodes"});
+}
+
+void describe(auto& file, BalanceSchedule& balance) {
+    file.value(
+        "max_moves", balance.max_moves,
+        {.high = 1000,
+         .help =
+             "Maximum number of live migrations in each hourly run; 0: no scheduled balancing"});
+    file.value(
+        "window", balance.window,
+        {.form = Form::window,
+         .help = "Local times between which a run may start, like 22:00-05:00. Default: any time"});
 }
 
 void describe(auto& file, Policy& policy) {
@@ -631,11 +674,14 @@ void describe(auto& file, Topology& topology) {
     file.named("luns", topology.luns,
                {.always_written = true, .help = "Disks that are mirrored between the sites"});
     file.named("vms", topology.vms, {.always_written = true, .help = "Virtual machines"});
+    file.named("anti_affinity", topology.anti_affinity,
+               {.help = "Rules that keep VMs on different hosts or in different sites"});
     file.object("policy", topology.policy, {.help = "Failover and placement policies"});
     file.object("migration", topology.migration,
                 {.help = "How VMs migrate, as parameters of ocf_twinsite_vm(7)"});
     file.object("corosync", topology.wire, {.help = "Corosync settings"});
     file.object("backup", topology.backup, {.help = "Scheduled backups"});
+    file.object("balance", topology.balance, {.help = "Scheduled load balancing within each site"});
 }
 
 } // namespace twinsite::site

@@ -25,10 +25,14 @@ struct Failure {
     bool link = false;                             ///< between the sites
     /// Sites that an operator confirmed to be dead (go-live).
     std::set<std::string, std::less<>> confirmed_dead = {};
+    /// They cannot fence. parse_failure() adds the nodes that have no other supply to UNPOWERED.
+    std::set<std::string, std::less<>> pdus = {};
+    /// Single nodes that an operator confirmed to be dead (go-live).
+    std::set<std::string, std::less<>> confirmed_nodes = {};
 };
 
-/// From "node:N", "power:N", "site:S", "storage:N", "link". Error invalid_config for anything else,
-/// and for names that do not exist.
+/// From "node:N", "power:N", "pdu:P", "site:S", "storage:N", "link". Error invalid_config for
+/// anything else, and for names that do not exist.
 Result<Failure> parse_failure(const Topology& topology, std::span<const std::string> events);
 
 enum class LunFate {
@@ -100,5 +104,15 @@ std::vector<std::string> vms_down(const Topology& topology, const ClusterState& 
 std::vector<std::string> vms_waiting(const Topology& topology, const ClusterState& before,
                                      const std::vector<Movement>& movements,
                                      const std::vector<std::string>& dead);
+
+/// MOVEMENTS, in which the recovery of a VM that does not restart after a failure is a stop: its
+/// agent refuses the start that Pacemaker schedules.
+std::vector<Movement> with_restart_policies(const Topology& topology, const ClusterState& before,
+                                            std::vector<Movement> movements,
+                                            const std::vector<std::string>& dead);
+
+/// The same event as the fates of the VMs that run and the LUNs that are promoted in BEFORE.
+Outcome outcome_of(const Topology& topology, const ClusterState& before,
+                   const std::vector<Movement>& movements, const std::vector<std::string>& dead);
 
 } // namespace twinsite::site

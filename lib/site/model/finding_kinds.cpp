@@ -102,6 +102,13 @@ constexpr auto kinds = std::to_array<FindingKind>({
      "Add memory, or give expendable VMs the lowest \"priority\"."},
     {"largest-vm-exceeds-reserve", file, "The largest VM cannot restart in its site",
      "Free memory is fragmented across hosts.", "Reserve enough on one other host."},
+    {"placement-rules-conflict", file, "Placement rules contradict each other",
+     "No placement satisfies \"anti_affinity\", \"allowed_hosts\", \"host\", \"group\" and the "
+     "home sites, even without a failure.",
+     "Relax one of the reported settings, or add a host."},
+    {"rule-prevents-failover", file, "A placement rule leaves a VM stopped after a failure",
+     "\"allowed_hosts\" or a strict anti-affinity rule excludes every surviving host.",
+     "If that is not intended, allow more hosts or remove \"strict\"."},
     {"no-third-vote", file, "Site failover needs an operator",
      "Without a witness, a site failure is indistinguishable from a network partition.",
      "For automatic failover, use \"majority\" or \"arbitrated\", with watchdogs and a witness at "
@@ -268,6 +275,13 @@ constexpr auto kinds = std::to_array<FindingKind>({
      "Run \"crm_resource --clear -r RESOURCE\"."},
     {"leftover-fence-constraint", cluster, "A DRBD fencing constraint is obsolete",
      "It blocks the promotion of an up-to-date replica.", "Run \"pcs constraint delete ID\"."},
+    {"placement-rule-violated", cluster, "A VM runs where a placement rule excludes it",
+     "A failure or a drain left no alternative, failback is not automatic, or the rule has not "
+     "been applied.",
+     "Bring the missing host back, or run \"twinsite apply\" or \"twinsite vm migrate\"."},
+    {"node-shut-down", cluster, "A node was shut down",
+     "After \"twinsite shutdown\", a node does not start the cluster services at boot.",
+     "Power it on and run \"twinsite startup\"."},
     {"vm-away-from-home", cluster, "A VM runs outside its home site",
      "A failure, a standby or the failback policy prevents its return.",
      "See \"twinsite status\"."},

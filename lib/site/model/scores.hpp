@@ -25,6 +25,10 @@ struct Scores {
     int vm_refuge = 5; ///< less than vm_stickiness
     int vm_stickiness = 10;
     int vm_group = 30;
+    /// Added to vm_host while manual moves may stay: the sum lies between refuge and stickiness.
+    int vm_host_yield = -12;
+    /// Against the host of a VM to be avoided: more than host and stickiness, less than a site.
+    int vm_apart = 40;
     int lun_home = 200;
     /// Beside lun_home, while the failback window is open; beside vm_home where VMs do not follow.
     int home_in_window = 1000;
