@@ -151,7 +151,7 @@ Status check_preparation_space(const std::vector<DiskPreparation>& disks,
 
 Result<std::int64_t> check_growth(const site::Volume& volume, const std::map<std::string, Lvm>& lvm,
                                   std::int64_t old_bytes) {
-    const std::int64_t wanted = with_metadata(volume) << 20;
+    const std::int64_t wanted = backing_bytes(volume);
     const std::int64_t metadata = wanted - (volume.size_mib << 20);
     bool all_thin = true;
     std::int64_t stale = 0;
@@ -182,6 +182,10 @@ Result<std::int64_t> check_growth(const site::Volume& volume, const std::map<std
     }
     // Nothing is known about space that was added to a disk earlier.
     return all_thin && stale <= metadata ? stale : 0;
+}
+
+std::int64_t backing_bytes(const site::Volume& volume) {
+    return with_metadata(volume) << 20;
 }
 
 /// In blocks of 4 KiB: a bitmap for each peer, eight for the activity log, one superblock.

@@ -53,6 +53,9 @@ Status check_preparation_space(const std::vector<DiskPreparation>& disks, const 
 Result<std::int64_t> check_growth(const site::Volume& volume, const std::map<std::string, Lvm>& lvm,
                                   std::int64_t old_bytes);
 
+/// The size that each disk of VOLUME needs, including DRBD's metadata.
+std::int64_t backing_bytes(const site::Volume& volume);
+
 /// How much of a disk of DISK_BYTES precedes DRBD's internal metadata.
 std::int64_t drbd_data_bytes(std::int64_t disk_bytes, std::int64_t peers = 1);
 

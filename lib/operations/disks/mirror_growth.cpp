@@ -1,3 +1,5 @@
+#include "lib/operations/disks/zeroed_extents.hpp"
+
 #include <twinsite/base/text.hpp>
 #include <twinsite/base/tool_commands.hpp>
 #include <twinsite/deploy/disk_preparation.hpp>
@@ -39,46 +41,100 @@ Result<std::int64_t> await_mirror_size(Environment& env, Session& promoted,
     return bytes;
 }
 
+struct GrowthSurvey {
+    Session* promoted = nullptr;
+    std::int64_t old_bytes = 0;
+    std::map<std::string, deploy::Lvm> lvm{};
+    std::int64_t stale_bytes = 0; ///< see deploy::check_growth()
+};
+
+Result<GrowthSurvey> survey_mirror_size(NodeSessions& nodes, const NamedDisk& disk) {
+    const auto live = TRY(read_cluster(nodes.env()));
+    const std::string name = TRY(promoted_on(live.state, *disk.lun));
+    Session* promoted = TRY(nodes.open(name));
+    const std::int64_t bytes = TRY(size_of(*promoted, *disk.volume));
+    return GrowthSurvey{promoted, bytes};
+}
+
+Status survey_growth_space(NodeSessions& nodes, const NamedDisk& disk, GrowthSurvey& survey) {
+    TRY(check_resizable(*survey.promoted, *disk.lun, *disk.volume));
+    for (const site::Replica& replica : disk.volume->replicas) {
+        Session* node = TRY(nodes.open(replica.node));
+        survey.lvm[replica.node] = TRY(lvm_on(*node));
+    }
+    survey.stale_bytes = TRY(deploy::check_growth(*disk.volume, survey.lvm, survey.old_bytes));
+    return {};
+}
+
+/// The new space begins with DRBD's former metadata, which are zeroed through the mirror.
+Result<std::int64_t> resize_mirror(Environment& env, const site::Volume& volume,
+                                   const GrowthSurvey& survey, Session::Words resize) {
+    Session& promoted = *survey.promoted;
+    const std::int64_t old_bytes = survey.old_bytes;
+    const std::int64_t metadata =
+        old_bytes - deploy::drbd_data_bytes(old_bytes, std::ssize(volume.replicas) - 1);
+    const Session::Words zero{
+        "blkdiscard",
+        "--force",
+        "--zeroout",
+        "--offset",
+        std::to_string(old_bytes),
+        "--length",
+        std::to_string(survey.stale_bytes > 0 ? survey.stale_bytes : 2 * metadata),
+        volume.device};
+    if (survey.stale_bytes > 0) {
+        resize.insert(resize.begin() + 1, {"--", "--assume-clean"}); // for drbdsetup
+        // Without a resync, only the zeroing makes the replicas equal. If this command is killed,
+        // the session does it once the peers have had time to agree on the size.
+        TRY(promoted.defer(zero, longest_growth_silence));
+        TRY(promoted.defer({"sleep", "5"}, longest_growth_silence));
+    }
+    env.reporter.activity(promoted.name(), "resize the mirror");
+    TRY(promoted.execute(resize));
+    const std::int64_t bytes = TRY(await_mirror_size(env, promoted, volume, old_bytes));
+    TRY(promoted.execute(zero));
+    TRY(promoted.commit());
+    return bytes;
+}
+
 } // namespace
 
 Result<std::int64_t> grow_mirror(Machines& machines, const site::Topology& topology,
                                  const NamedDisk& disk) {
     Environment& env = machines.env();
     const site::Volume& volume = *disk.volume;
+    env.step_had_no_effect = true;
     auto steps = TRY(deploy::growth_steps(topology, machines.reports(), *disk.lun, volume));
     NodeSessions nodes(env);
-    const auto live = TRY(read_cluster(env));
-    const std::string name = TRY(promoted_on(live.state, *disk.lun));
-    Session* promoted = TRY(nodes.open(name));
-    const std::int64_t old_bytes = TRY(size_of(*promoted, volume));
-    if (steps.size() == 1 && old_bytes >= volume.size_mib << 20) {
-        return old_bytes; // an interrupted run has done this part
-    }
-    TRY(check_resizable(*promoted, *disk.lun, volume));
-    std::map<std::string, deploy::Lvm> lvm;
-    for (const site::Replica& replica : volume.replicas) {
+    for (const site::Replica& replica : volume.replicas) { // a killed run may still be cleaning up
         Session* node = TRY(nodes.open(replica.node));
-        lvm[replica.node] = TRY(lvm_on(*node));
+        TRY(node->lock(fmt::format("/run/twinsite-grow-{}.lock", volume.drbd_minor()),
+                       longest_growth_silence));
     }
-    const std::int64_t stale_bytes = TRY(deploy::check_growth(volume, lvm, old_bytes));
-    Session::Words resize = steps.back().program.argv;
+    GrowthSurvey survey = TRY(survey_mirror_size(nodes, disk));
+    if (steps.size() == 1 && survey.old_bytes >= volume.size_mib << 20) {
+        env.step_had_no_effect = false;
+        return survey.old_bytes; // an interrupted run has done this part
+    }
+    TRY(remove_zeroing_volumes(nodes, volume));
+    TRY(survey_growth_space(nodes, disk, survey));
+    ExtentRanges zeroed = TRY(zero_free_extents(nodes, volume, survey.lvm));
+    if (!zeroed.empty()) { // that may have taken hours
+        survey = TRY(survey_mirror_size(nodes, disk));
+        TRY(survey_growth_space(nodes, disk, survey));
+    }
+    env.step_had_no_effect = false;
+    const Session::Words resize = steps.back().program.argv;
     steps.pop_back();
-    // Even after a failure: this moves DRBD's metadata to the end of a disk that was extended.
-    TRY(promoted->defer(resize, longest_growth_silence));
-    TRY(machines.take(steps));
-    TRY(promoted->commit());
-    if (stale_bytes > 0) {
-        resize.insert(resize.begin() + 1, {"--", "--assume-clean"}); // for drbdsetup
-        TRY(promoted->defer({"blkdiscard", "--force", "--zeroout", "--offset",
-                             std::to_string(old_bytes), "--length", std::to_string(stale_bytes),
-                             volume.device},
-                            longest_growth_silence));
+    for (deploy::Step& step : steps) {
+        std::ranges::copy(zeroed[step.node], std::back_inserter(step.program.argv));
     }
-    env.reporter.activity(name, "resize the mirror");
-    TRY(promoted->execute(resize));
-    const std::int64_t bytes = TRY(await_mirror_size(env, *promoted, volume, old_bytes));
-    TRY(promoted->undo());
-    if (stale_bytes == 0) {
+    // Even after a failure: this moves DRBD's metadata to the end of a disk that was extended.
+    TRY(survey.promoted->defer(resize, longest_growth_silence));
+    TRY(machines.take(steps));
+    TRY(survey.promoted->commit());
+    const std::int64_t bytes = TRY(resize_mirror(env, volume, survey, resize));
+    if (survey.stale_bytes == 0) {
         env.reporter.note(fmt::format(
             "{} cannot fail over until DRBD has synchronized the new space.", disk.lun->name));
     }

@@ -35,7 +35,7 @@ def grow_under_a_snapshot() -> None:
     refused("lun grow green --size 48M", "cannot grow while snapshot")
     require(lab.topology()["luns"]["green"]["size_mib"] == 40, "a refused grow changed the topology")
     sh("twinsite snapshot remove green before --yes; twinsite lun grow green --size 48M --yes")
-    compare({"green": before + lab.read("green")[len(before):]})
+    compare({"green": before.ljust(lab.size("green"), b"\0")})
 
 
 def reuse_of_extents() -> None:

@@ -16,6 +16,7 @@ BACKUPS = "/lab/own/backups"
 KILLED_SHARE = 0.25
 MOST_VOLUMES = 4
 LARGEST_MIB = 20
+DRBD_METADATA = 40 * 1024
 
 
 class Impossible(Exception):
@@ -129,8 +130,8 @@ class Model:
         self.run(f"volume grow {name} --size {old // MIB + 3}M")
         added = lab.read(name)[old:]
         require(len(added) >= 2 * MIB, f"{name} has not grown")
-        # Space that DRBD synchronizes has no defined contents, but must be equal on both nodes.
-        self.volumes[name] += bytes(len(added)) if self.thin and not self.killed else added
+        # A killed command may leave DRBD's former metadata, which must then be equal on both nodes.
+        self.volumes[name] += added[:DRBD_METADATA if self.killed else 0].ljust(len(added), b"\0")
 
     def snapshot(self) -> None:
         vm = self.pick(list(self.vms))
