@@ -63,8 +63,11 @@ Status make_store_directory(const fs::path& path) {
 }
 
 /// Bypasses the page cache where the file system allows it. Several processes may store one block.
+/// Its name is durable only after a "sync" request.
 Status store_block_file(const std::string& path, std::string_view bytes) {
-    TRY(make_store_directory(fs::path(path).parent_path()));
+    if (::mkdir(fs::path(path).parent_path().c_str(), 0700) != 0 && errno != EEXIST) {
+        return fail(error_from_errno(errno, path));
+    }
     std::string draft = path + ".newXXXXXX";
     const FileDescriptor file(::mkostemp(draft.data(), O_CLOEXEC));
     if (!file.valid()) {
@@ -84,7 +87,7 @@ Status store_block_file(const std::string& path, std::string_view bytes) {
         ::unlink(draft.c_str());
         return fail(error);
     }
-    return sync_parent_of(path);
+    return {};
 }
 
 Result<Message> copy_to_store(std::string_view bytes, const std::string& directory, bool rewrite) {
@@ -168,6 +171,8 @@ Result<Message> on_file(const Message& request) {
         TRY(deploy::rewrite_with_generation(path, request[2]));
     } else if (verb == "folder") {
         TRY(make_store_directory(path));
+    } else if (verb == "sync") {
+        TRY(sync_parent_of(path / ""));
     } else if (verb == "remove") {
         fs::remove(path, error);
     } else if (verb == "list") {

@@ -2,6 +2,7 @@
 #include <twinsite/base/text.hpp>
 
 #include <algorithm>
+#include <filesystem>
 #include <future>
 #include <mutex>
 #include <unordered_set>
@@ -37,6 +38,7 @@ public:
         } else {
             TRY(copy_in_parallel());
         }
+        TRY(direct_ ? sync_directories() : Status());
         if (has_zeros_ && claim(zero_block_digest(), block_size)) {
             TRY(store_.write_block(zero_block_digest(), std::string(block_size, '\0')));
         }
@@ -135,6 +137,24 @@ private:
             TRY(record(block, digest));
             result_.read_bytes += result_.image.bytes_in(block);
             TRY(report());
+        }
+        return {};
+    }
+
+    /// Once for each directory: after every block, it would cost two more journal commits.
+    Status sync_directories() {
+        std::set<std::string> directories;
+        for (const std::int64_t block : pending_) {
+            const auto digest =
+                digests_.substr(static_cast<std::size_t>(block) * digest_digits, digest_digits);
+            if (digest != zero_block_digest()) {
+                const std::filesystem::path file = block_file(store_.directory(), digest);
+                directories.insert(file.parent_path().string());
+                directories.insert(file.parent_path().parent_path().string());
+            }
+        }
+        for (const std::string& directory : directories) {
+            TRY(transfer_.source.session->ask({"sync", directory}));
         }
         return {};
     }

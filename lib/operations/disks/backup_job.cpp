@@ -56,6 +56,10 @@ public:
             added = write();
         }
         if (!added) {
+            if (is_out_of_space(
+                    added.error())) { // its blocks would keep other backups from fitting
+                static_cast<void>(store_.prune(0));
+            }
             return fail(added.error().in("no backup was made"));
         }
         report(*added);
@@ -97,7 +101,7 @@ private:
     /// Narrows TRANSFER to the changed blocks where the snapshot is thin.
     Status track_changes(backup::Transfer& transfer) {
         const backup::Device& device = transfer.source;
-        const deploy::Lvm lvm = TRY(lvm_on(*device.session));
+        const deploy::Lvm lvm(TRY(storage_.listing(device.session->name())));
         if (const auto* volume = lvm.find(device.path); volume == nullptr || !volume->thin()) {
             return {};
         }

@@ -27,13 +27,6 @@ constexpr Milliseconds replica_check_interval{2000};
 /// For the session of a command that was killed to clean up.
 constexpr Milliseconds to_clean_up{20000};
 
-bool can_snapshot(NodeSessions& nodes, const std::string& node, const std::string& disk) {
-    const auto listing = nodes.open(node).and_then(
-        [](Session* there) { return there->run(backup::list_command()); });
-    Snapshot trial;
-    return listing && backup::create_command(trial, disk, *listing);
-}
-
 /// A Windows guest learns from a new generation ID that its disks have been reverted.
 Status renew_generation_id(NodeSessions& nodes, const site::Topology& topology,
                            const site::Vm& vm) {
@@ -84,16 +77,29 @@ Status Storage::all_answered() const {
     });
 }
 
+Result<std::string> Storage::listing(const std::string& node) {
+    if (!listings_.contains(node)) {
+        Session* there = TRY(nodes_.open(node));
+        listings_.emplace(node, TRY(there->run(backup::list_command())));
+    }
+    return listings_.at(node);
+}
+
+bool Storage::can_snapshot(const std::string& node, const std::string& disk) {
+    const auto volumes = listing(node);
+    Snapshot trial;
+    return volumes && backup::create_command(trial, disk, *volumes);
+}
+
 Result<Snapshots> Storage::list(const std::string& key) {
     Snapshots all;
     for (const site::Node& node : topology_.nodes) {
-        Session* there = node.storage ? nodes_.open(node.name).value_or(nullptr) : nullptr;
-        auto listing = there == nullptr ? std::string() : there->run(backup::list_command());
-        if (!listing && listing.error().kind != ErrorKind::not_installed) {
-            return fail(listing.error());
+        const auto volumes = node.storage && nodes_.open(node.name) ? listing(node.name) : "";
+        if (!volumes && volumes.error().kind != ErrorKind::not_installed) {
+            return fail(volumes.error());
         }
         std::ranges::copy_if(
-            backup::snapshots_in(node.name, listing.value_or("")), std::back_inserter(all),
+            backup::snapshots_in(node.name, volumes.value_or("")), std::back_inserter(all),
             [&](const Snapshot& each) { return key.empty() || each.subject == key; });
     }
     std::ranges::stable_sort(all, {}, &Snapshot::time);
@@ -105,6 +111,7 @@ Status Storage::remove(const Snapshots& snapshots) {
     for (const Snapshot& snapshot : snapshots) {
         env_.reporter.activity(snapshot.node, "remove " + snapshot.path);
         Session* node = TRY(nodes_.open(snapshot.node));
+        listings_.erase(snapshot.node);
         TRY(node->execute(backup::remove_command(snapshot)));
     }
     return {};
@@ -131,7 +138,7 @@ Result<std::string> Storage::node_for(const site::DomainDisk& disk) {
         const backup::Copy preferred = TRY(backup::choose_copy(topology_, lun, all));
         std::erase_if(all, [&](const backup::Copy& copy) {
             return !can_snapshot(
-                nodes_, copy.node,
+                copy.node,
                 std::ranges::find(disk.volume->replicas, copy.node, &site::Replica::node)->disk);
         });
         const backup::Copy chosen = backup::choose_copy(topology_, lun, all).value_or(preferred);
@@ -151,11 +158,12 @@ Status Storage::make_way(const Subject& subject, const std::string& name) {
                     }));
         }
     }
+    listings_.clear();
     const Snapshots all = TRY(list(subject.key));
     for (const Snapshot& old : all) {
         // A base only saves time, so it is the first to go when its pool is short of space.
         if (old.state == Snapshot::State::unfinished || old.name == backup::temporary ||
-            (old.is_base() && !can_snapshot(nodes_, old.node, old.path))) {
+            (old.is_base() && !can_snapshot(old.node, old.path))) {
             TRY(remove({old}));
         } else if (old.name == name) {
             return fail(ErrorKind::conflict,
@@ -167,6 +175,10 @@ Status Storage::make_way(const Subject& subject, const std::string& name) {
 
 Status Storage::check_copies(bool current) {
     for (const auto& [lun, then] : copies_) {
+        if (!current && then.promoted) {
+            TRY(nodes_.open(then.node).and_then([](Session* node) { return node->keep_alive(); }));
+            continue;
+        }
         const backup::Copy now = TRY(look_at_copy(*lun, then.node));
         if (now.promoted && !then.promoted) {
             return fail(ErrorKind::conflict,
@@ -199,11 +211,11 @@ Result<Snapshots> Storage::take(const Subject& subject, const std::string& name,
         snapshot.node = TRY(node_for(disk));
         Session* node = TRY(nodes_.open(snapshot.node));
         snapshot.bytes = TRY(size_of(*node, *disk.volume));
-        const std::string listing = TRY(node->run(backup::list_command()));
+        const std::string volumes = TRY(listing(snapshot.node));
         const auto below =
             std::ranges::find(disk.volume->replicas, snapshot.node, &site::Replica::node);
         const auto create =
-            TRY(backup::create_command(snapshot, below->disk, listing)
+            TRY(backup::create_command(snapshot, below->disk, volumes)
                     .map_error([&](const Error& error) { return error.in(snapshot.node); }));
         TRY(node->defer(backup::remove_command(snapshot), longest_snapshot_silence));
         steps.emplace_back([this, node, create, &disk] {
@@ -211,6 +223,7 @@ Result<Snapshots> Storage::take(const Subject& subject, const std::string& name,
                 node->name(),
                 fmt::format("take a snapshot of {}{}", disk.place,
                             copies_.at(disk.lun).promoted ? ", below the promoted copy" : ""));
+            listings_.erase(node->name());
             return node->execute(create);
         });
         taken.push_back(std::move(snapshot));
@@ -236,6 +249,7 @@ Status Storage::watch() {
 Status Storage::keep(const Snapshots& snapshots) {
     for (const Snapshot& snapshot : snapshots) {
         Session* node = TRY(nodes_.open(snapshot.node));
+        listings_.erase(snapshot.node);
         TRY(node->execute(backup::finish_command(snapshot)));
     }
     for (const auto& [lun, copy] : copies_) {
@@ -249,6 +263,7 @@ Status Storage::discard() {
     for (const auto& [lun, copy] : copies_) {
         env_.reporter.activity(copy.node, "remove the snapshot of " + lun->name);
         Session* node = TRY(nodes_.open(copy.node));
+        listings_.erase(copy.node);
         TRY(node->undo());
     }
     return {};

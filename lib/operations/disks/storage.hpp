@@ -31,6 +31,8 @@ public:
 
     [[nodiscard]] NodeSessions& nodes() { return nodes_; }
 
+    /// The output of lvs on NODE. It is read again by take(), and after each change of a snapshot.
+    Result<std::string> listing(const std::string& node);
     /// Of the subject KEY, or of all with "", on the nodes that answer.
     Result<Snapshots> list(const std::string& key);
     /// Error: a node that was asked for anything did not answer.
@@ -61,6 +63,7 @@ public:
     Status fill(const std::vector<std::string>& volumes, const Images& images, bool yes);
 
 private:
+    bool can_snapshot(const std::string& node, const std::string& disk);
     Result<backup::Copy> look_at_copy(const site::Lun& lun, const std::string& node);
     Result<std::string> node_for(const site::DomainDisk& disk);
     Status make_way(const Subject& subject, const std::string& name);
@@ -71,6 +74,7 @@ private:
     std::string consistency_;
     NodeSessions nodes_;
     std::map<const site::Lun*, backup::Copy> copies_; ///< that take() has chosen, as they were then
+    std::map<std::string, std::string> listings_;
     TimePoint next_look_;
 };
 

@@ -132,8 +132,9 @@ TEST_F(Backups, one_that_fails_leaves_no_snapshot_and_takes_none_of_another_tool
     EXPECT_THAT(run("twinsite snapshot list", 1), HasSubstr("unfinished"))
         << "as after a power cut";
     EXPECT_THAT(run("at-step 'write to' '" + backup + "' " + backup), HasSubstr("under way"));
-    EXPECT_THAT(run("mount -t tmpfs -o size=6m none /backups; " + backup + "; umount /backups"),
-                HasSubstr("No space"));
+    EXPECT_THAT(run("mount -t tmpfs -o size=6m none /backups; " + backup +
+                    "; find /backups -size +1M | wc -l; umount /backups"),
+                ::testing::AllOf(HasSubstr("No space"), ::testing::ContainsRegex("(^|\n)0\n")));
     EXPECT_THAT(run(backup + "/unmounted", 1), HasSubstr("No such file"));
     EXPECT_THAT(run("drbdadm disconnect red; " + backup, 1), HasSubstr("no copy of red"));
     run("drbdadm connect red");
