@@ -371,7 +371,12 @@ Status Store::prune(std::size_t keep) {
     const std::size_t going = keep == 0 ? 0 : all.size() - std::min(keep, all.size());
     std::set<std::string> needed;
     for (std::size_t i = going; i < all.size(); ++i) {
-        const StoredBackup kept = TRY(load(all[i]));
+        const StoredBackup kept = TRY(load(all[i]).map_error([](Error error) {
+            if (error.kind == ErrorKind::protocol && !is_newer_format(error)) {
+                error.message += "; nothing is pruned until you repair or delete that file";
+            }
+            return error;
+        }));
         needed.merge(digests_in(kept.outline));
         for (const Image& image : kept.images) {
             for (std::int64_t block = 0; block < image.blocks(); ++block) {

@@ -1,9 +1,11 @@
-"""A backup of the guest under load, and its restore into a new cluster as docs/admin/backup.md describes it."""
+"""A scheduled backup of the guest under load, and its restore into a new cluster as docs/admin/backup.md describes it."""
 
+import json
 import shutil
+from collections.abc import Callable
 from pathlib import Path
 
-from .. import network
+from .. import network, remote
 from ..layout import STATE, LabError, current
 from . import page
 from .client import Client
@@ -11,30 +13,50 @@ from .hosts import Hosts, wait_for
 from .image import Image
 
 DIRECTORY = "/lab/state/backups"
+TOPOLOGY = "/etc/twinsite/topology.json"
 BOOT = 600  # seconds
+
+
+def run_timer(hosts: Hosts) -> None:
+    """Makes the timer elapse now instead of at the next quarter of an hour, and waits for its service."""
+    def service(name: str) -> str:
+        return str(remote.call(hosts.admin, f"systemctl show twinsite-backup.service --value -p {name}").stdout.strip())
+
+    previous, overrides = service("ExecMainExitTimestampMonotonic"), "/run/systemd/system/twinsite-backup.timer.d"
+    remote.call(hosts.admin, f"mkdir -p {overrides} && cat >{overrides}/now.conf",
+                input="[Timer]\nOnActiveSec=1\nAccuracySec=1\n")
+    hosts.run("systemctl daemon-reload && systemctl restart twinsite-backup.timer")
+    wait_for("the scheduled backup", lambda: service("ExecMainExitTimestampMonotonic") not in (previous, "0"), BOOT)
+    hosts.run("systemctl list-timers twinsite-backup.timer; journalctl -u twinsite-backup.service -n 30")
+    if service("ExecMainStatus") != "0":
+        raise LabError("twinsite-backup.service failed")
 
 
 class Recovery:
     def __init__(self, storage: Path) -> None:
         self.saved = storage / "backups"  # outlives the lab
-        self.rows: set[int] = set()
+        self.rows = storage / "rows.json"
 
     def back_up(self, hosts: Hosts, client: Client) -> None:
         wait_for("rows to back up", lambda: len(client.commits) >= 50, BOOT)
-        self.rows = {commit.number for commit in client.commits.copy()}
+        self.rows.write_text(json.dumps(sorted(client.stored_rows() | {commit.number for commit in client.commits.copy()})))
+        for old in (self.saved, STATE / "backups"):
+            shutil.rmtree(old, ignore_errors=True)
         (STATE / "backups").mkdir()
-        hosts.run(f"twinsite backup db --to {DIRECTORY}")
-        shutil.move(STATE / "backups", self.saved)
+        hosts.run(f"""jq '.backup.to = "{DIRECTORY}"' {TOPOLOGY} >scheduled && cp scheduled {TOPOLOGY} && twinsite sync --yes""")
+        run_timer(hosts)
+        hosts.run(f"twinsite restore db --from {DIRECTORY} --list | grep frozen")
+        hosts.run("""twinsite --json status | jq -en 'input.findings | all(.code != "vm-backup-overdue")'""")
+        shutil.copytree(STATE / "backups", self.saved)
 
-    def restore(self, image: Image) -> None:
+    def restore(self, image: Image, prepare: Callable[[Hosts], None] = lambda hosts: hosts.provide_prerequisites(None)) -> None:
         """Runs on stock hosts that have just booted."""
         hosts = Hosts(current(), page.Page(page.PATH.read_text()))
-        hosts.provide_prerequisites(image)
-        shutil.move(self.saved, STATE / "backups")
+        prepare(hosts)
+        shutil.copytree(self.saved, STATE / "backups")
         for line in (
             f"twinsite restore db --from {DIRECTORY} --config-to saved",
-            "mkdir -p /etc/twinsite && jq '.vms = {}' saved/topology.json >/etc/twinsite/topology.json",
-            "for file in $(jq -r '.pdus[].snmp.secret_file' saved/topology.json); do cp -u pdu.secret $file; done",
+            f"install -D -m 644 saved/topology-without-vms.json {TOPOLOGY}",
             "twinsite deploy --yes",
             f"twinsite restore db --from {DIRECTORY} --to rz1/db --yes",
             "cp saved/*-cidata.iso /var/lib/libvirt/images/",
@@ -43,7 +65,8 @@ class Recovery:
             hosts.run(line)
         client = Client(image, network.database_port())  # not started: it must not write the rows again
         wait_for("PostgreSQL to start", client.stored_rows, BOOT)
-        lost, corruption = self.rows - client.stored_rows(), client.corruption()
+        rows = set(json.loads(self.rows.read_text()))
+        lost, corruption = rows - client.stored_rows(), client.corruption()
         if lost or corruption:
-            raise LabError(f"the restore lacks {len(lost)} of {len(self.rows)} rows; pg_amcheck: {corruption or 'clean'}")
-        print(f"\nThe new cluster has all {len(self.rows)} rows committed before the backup; pg_amcheck is clean.", flush=True)
+            raise LabError(f"the restore lacks {len(lost)} of {len(rows)} rows; pg_amcheck: {corruption or 'clean'}")
+        print(f"\nThe new cluster has all {len(rows)} rows committed before the backup; pg_amcheck is clean.", flush=True)

@@ -2,10 +2,12 @@
 
 #include <twinsite/base/file.hpp>
 #include <twinsite/base/text.hpp>
+#include <twinsite/config/topology_file.hpp>
 #include <twinsite/operations/disks/guests.hpp>
 
 #include <unistd.h>
 
+#include <array>
 #include <cerrno>
 #include <cstdio>
 #include <cstdlib>
@@ -69,6 +71,35 @@ Result<PartialFile> create_partial_file(Session& guard, const std::string& path)
     return partial;
 }
 
+Status export_text(const std::filesystem::path& path, const std::string& text) {
+    if (read_file(path, text.size() + 1) == text) {
+        return {};
+    }
+    TRY(refuse_existing_file(path));
+    return replace_file(path, text, 0600);
+}
+
+/// For a new cluster, where no VM may start before its disks are restored.
+Result<std::string> topology_without_vms(const std::string& text) {
+    using Path = std::array<std::string_view, 1>;
+    return config::set_member(config::remove_member(text, Path{"anti_affinity"}).value_or(text),
+                              Path{"vms"}, "{}");
+}
+
+Status export_saved_file(backup::Store& store, const std::string& name, const std::string& digest,
+                         const std::filesystem::path& directory) {
+    if (name.find('/') != std::string::npos) {
+        return fail(ErrorKind::protocol, "invalid file name");
+    }
+    const std::string text = TRY(store.read_block(digest));
+    TRY(export_text(directory / name, text));
+    if (name != "topology.json") {
+        return {};
+    }
+    const std::string reduced = TRY(topology_without_vms(text));
+    return export_text(directory / "topology-without-vms.json", reduced);
+}
+
 } // namespace
 
 bool names_a_file(const std::string& destination) {
@@ -105,20 +136,15 @@ Status export_configuration(backup::Store& store, const backup::Manifest& manife
     if (error) {
         return fail(error_from_errno(error.value(), directory));
     }
+    Status all; // a damaged file does not cost the others
     for (const auto& [name, digest] : manifest.files) {
-        if (name.find('/') != std::string::npos) {
-            return fail(ErrorKind::protocol,
-                        "the backup contains an invalid file name: " + printable(name));
-        }
-        const auto path = std::filesystem::absolute(directory) / name;
-        const std::string text = TRY(store.read_block(digest));
-        if (const auto existing = read_file(path, text.size() + 1);
-            !existing || *existing != text) {
-            TRY(refuse_existing_file(path));
-            TRY(replace_file(path, text, 0600));
+        const Status saved =
+            export_saved_file(store, name, digest, std::filesystem::absolute(directory));
+        if (!saved) {
+            all = fail(saved.error().in((all ? "" : all.error().message + "; ") + printable(name)));
         }
     }
-    return {};
+    return all;
 }
 
 } // namespace twinsite::operations

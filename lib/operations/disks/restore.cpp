@@ -3,6 +3,7 @@
 #include "lib/operations/disks/storage.hpp"
 
 #include <twinsite/backup/provenance.hpp>
+#include <twinsite/base/format_version.hpp>
 #include <twinsite/base/text.hpp>
 #include <twinsite/config/topology_file.hpp>
 #include <twinsite/operations/json.hpp>
@@ -72,7 +73,12 @@ struct RestoreWork {
     Result<BackupSummary> select(std::int64_t number) {
         TRY(store.open_to_read());
         number = number == 0 ? numbers.back() : number;
-        manifest = TRY(store.manifest(number));
+        manifest = TRY(store.manifest(number).map_error([](Error error) {
+            if (!is_newer_format(error)) {
+                error.message += "; see --list, and choose another backup with --backup";
+            }
+            return error;
+        }));
         images = store.images(manifest);
         return summary_of(number, manifest);
     }

@@ -1,5 +1,7 @@
+#include "lib/operations/disks/zeroed_extents.hpp"
 #include "tests/unit/operations/fake_storage.hpp"
 
+#include <twinsite/backup/store.hpp>
 #include <twinsite/operations/backups.hpp>
 #include <twinsite/operations/locks.hpp>
 #include <twinsite/site/backup_schedule.hpp>
@@ -157,6 +159,61 @@ TEST_F(DiskOperations, a_backup_records_its_consistency) {
     EXPECT_EQ(listed.at(0).consistency, "stopped");
     EXPECT_EQ(listed.at(1).consistency, "frozen");
     EXPECT_EQ(listed.at(2).consistency, "crash-consistent");
+}
+
+TEST_F(DiskOperations, a_damaged_saved_file_does_not_cost_the_others) {
+    FakeStorage fake;
+    const std::string topology = "// comment\n" + read_topology_text(fake.env).value();
+    fake.put("h1", fake.env.topology_file, topology);
+    const RestoreRequest request = backed_up(fake);
+    const auto extract = [&](const char* to) {
+        return inspect_backups(fake.env, request, {.config_to = fake.env.path(to)}).value().status;
+    };
+    ASSERT_TRUE(extract("/intact"));
+    fake.env.topology_file = fake.env.path("/intact/topology-without-vms.json");
+    EXPECT_TRUE(load_topology(fake.env).value().vms.empty());
+    EXPECT_EQ(load_topology(fake.env).value().luns.size(), 1U);
+
+    std::filesystem::remove(
+        backup::block_file(request.from + "/vm-web", backup::digest_of(topology)));
+    const Status damaged = extract("/damaged");
+    ASSERT_FALSE(damaged);
+    EXPECT_THAT(damaged.error().message, HasSubstr("topology.json"));
+    EXPECT_TRUE(exists(fake.env.path("/damaged/web.xml")));
+}
+
+TEST_F(DiskOperations, growth_zeroes_free_extents_and_never_the_live_disk) {
+    FakeStorage fake;
+    std::vector<std::string> ran;
+    std::string layout = "striped 2 /dev/a:0-7 /dev/b:0-7";
+    fake.nodes.on_session = [&](const std::string& node) {
+        return Session::over(node, [&](const deploy::Message& request) {
+            ran.push_back(join(request, " "));
+            if (std::ranges::count(request, "blockdev") > 0) {
+                return deploy::Message{"1610612736"};
+            }
+            return deploy::Message{request.back().ends_with("+zeroing")
+                                       ? "striped 2 /dev/a:9-200 /dev/b:8-199"
+                                       : layout};
+        });
+    };
+    site::Volume volume = load_topology(fake.env).value().luns.front().volumes.front();
+    volume.size_mib = 1596;
+    volume.replicas.resize(1);
+    const deploy::Lvm lvm("LVM2_LV_PATH=/dev/vg0/v0|LVM2_VG_NAME=vg0|LVM2_LV_SIZE=67108864");
+    NodeSessions nodes(fake.env);
+    EXPECT_EQ(zero_free_extents(nodes, volume, {{"h1", lvm}}).value().at("h1"),
+              split("/dev/a:9-200 /dev/b:8-199"));
+    EXPECT_THAT(ran,
+                ::testing::Contains(HasSubstr("--stripes=2 --size=1610612736b vg0 /dev/a /dev/b")));
+    std::erase_if(ran,
+                  [](const auto& line) { return line.find("blkdiscard") == std::string::npos; });
+    EXPECT_THAT(ran, ::testing::ElementsAre(
+                         HasSubstr(" 0 --length 1073741824 /dev/vg0/v0+zeroing"),
+                         HasSubstr(" 1073741824 --length 536870912 /dev/vg0/v0+zeroing")));
+    layout = "raid1 2 v0_rimage_0:0-15 v0_rimage_1:0-15";
+    EXPECT_TRUE(zero_free_extents(nodes, volume, {{"h1", lvm}}).value().empty());
+    EXPECT_THAT(fake.reporter.text, HasSubstr("may contain old data"));
 }
 
 TEST_F(DiskOperations, the_schedule_makes_one_backup_a_day_and_prunes) {
