@@ -27,7 +27,7 @@ struct FencingQuestion {
     std::string options;
 };
 
-std::vector<FencingQuestion> fencing_questions(const Topology& topology) {
+std::vector<FencingQuestion> fencing_questions(const Topology& topology, std::string_view action) {
     std::vector<FencingQuestion> questions;
     const site::Xml cib = site::render_cib(topology);
     const site::Xml* configuration = cib.child("configuration");
@@ -42,7 +42,7 @@ std::vector<FencingQuestion> fencing_questions(const Topology& topology) {
         if (!switches_power || attributes == nullptr) {
             continue;
         }
-        FencingQuestion question{agent, {}, "action=status\n"};
+        FencingQuestion question{agent, {}, fmt::format("action={}\n", action)};
         for (const site::Xml& pair : attributes->children) {
             if (pair.get("name") == "pcmk_host_list") {
                 question.host = pair.get("value");
@@ -150,19 +150,34 @@ Step systemctl(const std::string& node, std::string what, std::vector<std::strin
 /// Any of them that stays enabled starts Corosync at the next boot.
 std::vector<std::string> for_cluster_services(const char* verb, const Topology& topology,
                                               const std::string& name) {
-    if (const site::Node* node = topology.node(name); node != nullptr && node->remote) {
-        return {verb, "--now", "pacemaker_remote"};
-    }
-    std::vector<std::string> words{verb, "--now", "corosync", "pacemaker"};
-    if (topology.policy.isolation == site::Isolation::arbitrated) {
-        words.emplace_back("twinsite-arbiter");
-    } else if (!topology.witness.empty()) {
-        words.emplace_back("corosync-qdevice");
-    }
+    std::vector<std::string> words = cluster_units(topology, name);
+    words.insert(words.begin(), {verb, "--now"});
     return words;
 }
 
 } // namespace
+
+std::vector<std::string> cluster_units(const Topology& topology, const std::string& node) {
+    if (const site::Node* found = topology.node(node); found != nullptr && found->remote) {
+        return {"pacemaker_remote"};
+    }
+    std::vector<std::string> units{"corosync", "pacemaker"};
+    if (topology.policy.isolation == site::Isolation::arbitrated) {
+        units.emplace_back("twinsite-arbiter");
+    } else if (!topology.witness.empty()) {
+        units.emplace_back("corosync-qdevice");
+    }
+    return units;
+}
+
+std::optional<Program> bmc_power_on(const Topology& topology, const std::string& node) {
+    for (const FencingQuestion& each : fencing_questions(topology, "on")) {
+        if (each.host == node && each.agent != "fence_netpdu") {
+            return Program{{each.agent}, each.options, 2 * fencing_timeout};
+        }
+    }
+    return std::nullopt;
+}
 
 Copy copy_on(const Reports& reports, const Lun& lun, const std::string& node) {
     const auto report = reports.find(node);
@@ -193,7 +208,7 @@ Copy copy_on(const Reports& reports, const Lun& lun, const std::string& node) {
 
 std::vector<Step> fencing_steps(const Topology& topology, const Reports& reports) {
     std::vector<Step> steps;
-    const auto questions = fencing_questions(topology);
+    const auto questions = fencing_questions(topology, "status");
     for (const auto& [asker, report] : reports) {
         if (const site::Node* node = topology.node(asker); node != nullptr && node->remote) {
             continue; // it fences nobody

@@ -40,6 +40,12 @@ Result<std::vector<Step>> growth_steps(const site::Topology& topology, const Rep
 /// a run that was interrupted knows that this is still to be done.
 std::vector<Step> sample_cluster_steps(const Reports& reports);
 
+/// The systemd units that make NODE part of the cluster. The others depend on the first.
+std::vector<std::string> cluster_units(const site::Topology& topology, const std::string& node);
+
+/// Has no effect on a node that is already on. None if NODE has no BMC.
+std::optional<Program> bmc_power_on(const site::Topology& topology, const std::string& node);
+
 /// Stops and disables on NODE what service_steps() has started.
 Step leaving_step(const site::Topology& topology, const std::string& node);
 
