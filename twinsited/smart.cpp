@@ -2,6 +2,7 @@
 #include "twinsited/sensors.hpp"
 
 #include <twinsite/base/file.hpp>
+#include <twinsite/base/json_input.hpp>
 #include <twinsite/base/text.hpp>
 
 #include <fmt/format.h>
@@ -167,7 +168,7 @@ std::string device_name(const json& document) {
 } // namespace
 
 std::optional<DiskReading> parse_smart(std::string_view text) {
-    const json document = json::parse(text, nullptr, false);
+    const json document = try_parse_json<json>(text);
     const json& passed = member_at(document, {"smart_status", "passed"});
     if (!passed.is_boolean() || is_iscsi_lun(document)) {
         return std::nullopt;
@@ -182,7 +183,7 @@ std::optional<DiskReading> parse_smart(std::string_view text) {
 }
 
 std::optional<std::string> parse_standby_disk(std::string_view text) {
-    const json document = json::parse(text, nullptr, false);
+    const json document = try_parse_json<json>(text);
     for (const json& message : member_at(document, {"smartctl", "messages"})) {
         if (string_at(message, {"string"}).starts_with("Device is in ")) {
             return device_name(document);
@@ -199,7 +200,7 @@ Status read_disks(const std::filesystem::path& root, process::CommandRunner& run
         return runner.run({std::move(argv), {}, {}}, Deadline::after(clock, smartctl_timeout));
     };
     const process::Output listed = TRY(smartctl({"--scan-open"}));
-    const json scan = json::parse(listed.out, nullptr, false);
+    const json scan = try_parse_json<json>(listed.out);
     if (!scan.is_object()) {
         return fail(ErrorKind::protocol, "smartctl did not list the disks: " + listed.error_text());
     }

@@ -1,5 +1,6 @@
 #include <twinsite/base/file.hpp>
 #include <twinsite/base/format_version.hpp>
+#include <twinsite/base/json_input.hpp>
 #include <twinsite/deploy/generations.hpp>
 
 #include <fmt/chrono.h>
@@ -60,7 +61,7 @@ Result<Lineages> parse_lineages(const std::string& text) {
                                     "sync\" on a node with current files",
                                     generations_file)};
     try {
-        const auto document = nlohmann::json::parse(text);
+        const auto document = parse_json<nlohmann::json>(text);
         TRY(check_json_version(document, generations_file));
         auto lineages = document.at("files").get<Lineages>();
         const bool in_range = std::ranges::all_of(lineages, [](const auto& each) {

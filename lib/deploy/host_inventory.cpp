@@ -1,5 +1,6 @@
 #include "lib/deploy/host_probe.hpp"
 
+#include <twinsite/base/json_input.hpp>
 #include <twinsite/base/text.hpp>
 
 #include <fmt/format.h>
@@ -36,7 +37,7 @@ Result<std::vector<Interface>> list_interfaces(process::CommandRunner& runner,
         TRY(runner.run_ok({{"ip", "-json", "-details", "address"}, {}, {}}, deadline));
     try {
         std::vector<Interface> interfaces;
-        for (const auto& link : nlohmann::json::parse(text)) {
+        for (const auto& link : parse_json<nlohmann::json>(text)) {
             interfaces.push_back(interface_from(link));
         }
         return interfaces;
