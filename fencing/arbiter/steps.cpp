@@ -1,5 +1,6 @@
 #include "steps.hpp"
 
+#include <twinsite/base/json_input.hpp>
 #include <twinsite/base/text.hpp>
 #include <twinsite/log/log.hpp>
 #include <twinsite/site/ids.hpp>
@@ -185,12 +186,12 @@ Status Steps::hold_vms(const std::string& host, const Placement& now) {
 }
 
 bool reaches_witness(const arbiter::Reply& state) {
-    const auto said = nlohmann::json::parse(state.reason, nullptr, false);
+    const auto said = try_parse_json<nlohmann::json>(state.reason);
     return said.contains("witness") && said["witness"] == true;
 }
 
 Status Steps::release_vms(const arbiter::Reply& state) {
-    const auto said = nlohmann::json::parse(state.reason, nullptr, false);
+    const auto said = try_parse_json<nlohmann::json>(state.reason);
     const auto time = [&](const char* name) {
         const bool known = said.is_object() && said.contains(name) && said[name].is_number();
         return known ? Milliseconds(said[name].get<std::int64_t>()) : Milliseconds(0);
@@ -241,7 +242,7 @@ Status Steps::prove(const std::string& step, const std::string& host) {
 
 Result<ExitCode> Steps::status(const std::string& host) {
     const auto reply = TRY(ask_({std::string(question::state)}));
-    const auto state = nlohmann::json::parse(reply.reason, nullptr, false);
+    const auto state = try_parse_json<nlohmann::json>(reply.reason);
     const auto flag = [&](const char* name) {
         const nlohmann::json::json_pointer place("/hosts/" + host + "/" + name);
         return state.is_object() && state.contains(place) && state[place] == true;

@@ -1,5 +1,5 @@
 #include <twinsite/arbiter/witness_state.hpp>
-#include <twinsite/base/input_text.hpp>
+#include <twinsite/base/json_input.hpp>
 #include <twinsite/base/text.hpp>
 
 #include <algorithm>
@@ -47,7 +47,7 @@ std::optional<Presence> read_presence(const json& object) {
 
 /// A separate key, because a presence is limited to longest_value.
 void read_activity(Presence& presence, const std::string& text) {
-    const json report = check_json_nesting(text) ? json::parse(text, nullptr, false) : json();
+    const json report = try_parse_json<json>(text);
     if (!report.is_object() || text_in(report, "ring") != presence.ring ||
         text_in(report, "boot") != presence.boot) {
         return;
@@ -73,8 +73,8 @@ void take(WitnessState& state, std::string_view kind, std::string name, const En
         state.dead[std::move(name)] = entry.value;
     } else if (kind == "counter") {
         state.counters[std::move(name)] = parse_integer(entry.value, 0, INT64_MAX / 2).value_or(0);
-    } else if ((kind == "present" || kind == "lead") && check_json_nesting(entry.value)) {
-        const json value = json::parse(entry.value, nullptr, false);
+    } else if (kind == "present" || kind == "lead") {
+        const json value = try_parse_json<json>(entry.value);
         if (value.is_discarded()) {
             return;
         }

@@ -1,7 +1,7 @@
 #include "lib/witness/messages.hpp"
 
 #include <twinsite/base/format_version.hpp>
-#include <twinsite/base/input_text.hpp>
+#include <twinsite/base/json_input.hpp>
 #include <twinsite/base/text.hpp>
 
 #include <algorithm>
@@ -47,7 +47,7 @@ json compare(const arbiter::Condition& condition, const std::string& key) {
 }
 
 json parse_response(std::string_view body) {
-    return check_json_nesting(body) ? json::parse(body, nullptr, false) : json();
+    return try_parse_json<json>(body);
 }
 
 json everything_below(std::string_view prefix, const char* request = "request_range") {
