@@ -213,6 +213,45 @@ EventResult vm_changes_site(Stage& stage) {
     return script.done();
 }
 
+/// From a node that has no replica.
+EventResult one_node_resolves(Stage& stage) {
+    Script script(stage);
+    script.run(admin, "ip route add blackhole 10.77.2.21");
+    await_true(script, "blue is disconnected", "drbdadm cstate blue | grep WFConnection");
+    script.run(admin,
+               "drbdsetup disk-options 2 --fencing=dont-care && drbdadm primary --force blue && "
+               "dd if=/dev/urandom of=/dev/drbd2 bs=1M count=2 oflag=direct; "
+               "drbdadm secondary blue && drbdsetup disk-options 2 --fencing=resource-only");
+    script.run(admin, "ip route del blackhole 10.77.2.21");
+    await_true(script, "status reports it", "{ twinsite status; true; } | grep mirror-split-brain");
+    script.tell(
+        script.run("rz1-b", "twinsite resolve blue --keep rz2 --yes --wait 90", seconds(150)));
+    await_home(script, seconds(120));
+    compare_blocks(script, "check-vm blau", "rz2-a");
+    compare_blocks(script, "check /dev/vg0/blue"); // the discarded replica
+    script.must_not_restart();
+    return script.done();
+}
+
+EventResult one_node_reports(Stage& stage) {
+    Script script(stage);
+    type(script, "twinsite history >/tmp/said && tail -n 25 /tmp/said");
+    script.run(admin, "grep 'rz1-b .* ok .*twinsite resolve' /tmp/said && "
+                      "grep 'mirror_blue promoted on rz2-a' /tmp/said");
+    type(script, "mkdir /var/tmp/report && cd /var/tmp/report && twinsite report --since 2m && "
+                 "tar --strip-components 1 -xf *.tar.gz && cat omitted.txt");
+    for (const std::string& node : stage.plan().node_names) {
+        script.run(admin,
+                   fmt::format("cd /var/tmp/report && grep 'has quorum' nodes/{0}/status.txt && "
+                               "test -s crm_report/{0}/cib.xml",
+                               node));
+    }
+    script.run(
+        admin,
+        "! grep -rlF -f /etc/twinsite/grant.key -f /etc/twinsite/pdu-rz1.secret /var/tmp/report");
+    return script.done();
+}
+
 TEST_F(DiskMoves, a_move_is_interrupted) {
     play({"move-interrupted", "the command is killed at each step", move_is_interrupted});
 }
@@ -237,9 +276,15 @@ TEST_F(DiskMoves, two_disks) {
     play({"two-disks", "backup, move and restore of a VM with two disks", two_disks});
 }
 
-/// The last: it changes a home.
+/// The last move: it changes a home.
 TEST_F(DiskMoves, a_vm_changes_its_site) {
     play({"move-site", "a VM follows its disk", vm_changes_site});
+}
+
+/// In this suite, because its nodes all have ssh access to each other.
+TEST_F(DiskMoves, one_node_resolves_and_reports) {
+    play({"resolve", "one command resolves a split brain", one_node_resolves});
+    play({"report", "the history and the support archive cover all nodes", one_node_reports});
 }
 
 } // namespace
