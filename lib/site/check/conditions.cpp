@@ -86,7 +86,8 @@ void check_managed(const ResourceState& resource, const ClusterState& state,
 }
 
 void check_fence_device(const ResourceState* device, const std::string& node,
-                        std::vector<Finding>& findings) {
+                        std::vector<Finding>& findings,
+                        const char* remedy = "Check the device, its network and its password.") {
     if (device == nullptr) {
         return;
     }
@@ -98,7 +99,21 @@ void check_fence_device(const ResourceState* device, const std::string& node,
                                         device->disabled ? "it is disabled" : failures),
                             device->disabled
                                 ? fmt::format("Run \"pcs stonith enable {}\".", device->id)
-                                : "Check the device, its network and its password."});
+                                : remedy});
+    }
+}
+
+/// The devices that are in the fencing levels of all nodes.
+void check_shared_fence_devices(const Topology& topology, const ClusterState& state,
+                                std::vector<Finding>& findings) {
+    for (const auto& [id, resource] : state.resources) {
+        if (topology.policy.isolation == Isolation::arbitrated && id.starts_with("arbiter-")) {
+            check_fence_device(&resource, "any node", findings,
+                               "Check twinsite-arbiter on the nodes where it failed.");
+        } else if (topology.policy.isolation == Isolation::majority && id == watchdog_id) {
+            check_fence_device(&resource, "any node", findings,
+                               "Check sbd on the nodes where it failed.");
+        }
     }
 }
 
@@ -254,6 +269,7 @@ std::vector<Finding> check_resources(const Topology& topology, const ClusterStat
                  "Determine which instance is in use, and stop the other with \"virsh destroy\"."});
         }
     }
+    check_shared_fence_devices(topology, state, findings);
     for (const Node& node : topology.nodes) {
         check_instances(state, node.name, findings);
         if (!is_beyond_cut(map, node.name)) {

@@ -211,6 +211,27 @@ TEST_F(Assess, lost_redundancy) {
     expect("error: witness-unreachable", "connection refused");
 }
 
+TEST_F(Assess, a_fence_device_of_all_nodes_has_failed_or_is_disabled) {
+    for (const auto& [policy, id] : std::map<Isolation, std::string>{
+             {Isolation::arbitrated, "arbiter-dead"}, {Isolation::majority, "watchdog"}}) {
+        reset();
+        topology.policy.isolation = policy;
+        const auto problem = [&] {
+            const auto findings = assess(topology, snapshot).findings;
+            const auto found = std::ranges::find(findings, "fence-device-down", &Finding::code);
+            return found == findings.end() ? "" : found->where + ": " + found->problem;
+        };
+        snapshot.state.resources[id].id = id;
+        EXPECT_EQ(problem(), "");
+        fail_start(id, "no response");
+        EXPECT_THAT(problem(), HasSubstr("no response"));
+        place({id}, "rz1-b");
+        EXPECT_EQ(problem(), "");
+        resource(id).disabled = true;
+        EXPECT_EQ(problem(), id + ": it cannot fence any node: it is disabled");
+    }
+}
+
 TEST_F(Assess, the_other_side_of_an_arbitrated_partition_is_no_outage) {
     evacuate_rz1();
     place({"mirror_red"}, "rz2-a");
