@@ -8,6 +8,7 @@
 #include <twinsite/quorum/votes.hpp>
 
 #include <fmt/format.h>
+#include <malloc.h>
 #include <pwd.h>
 #include <unistd.h>
 
@@ -62,7 +63,11 @@ class SystemCluster final : public operations::Cluster {
 public:
     [[nodiscard]] bool acts() const override { return std::getenv("CIB_file") == nullptr; }
 
-    Result<site::Xml> read() override { return TRY(connect())->read().map_error(from_cluster); }
+    Result<site::Xml> read() override {
+        auto cib = TRY(connect())->read().map_error(from_cluster);
+        ::malloc_trim(0); // libcib's copies take 350 MiB at 1,000 VMs, and crm_simulate runs next
+        return cib;
+    }
 
     Status change(const site::Xml& before, const site::Xml& after) override {
         return TRY(connect())->change(before, after).map_error([](const Error& error) {
