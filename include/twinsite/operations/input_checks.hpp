@@ -1,6 +1,7 @@
 // Checks of the local files that a topology refers to.
 #pragma once
 
+#include <twinsite/base/result.hpp>
 #include <twinsite/site/finding.hpp>
 #include <twinsite/site/topology.hpp>
 
@@ -11,5 +12,9 @@ std::vector<site::Finding> check_pdu_models(const site::Topology& topology);
 
 /// secret-malformed. Files that cannot be read are skipped.
 std::vector<site::Finding> check_secret_contents(const site::Topology& topology);
+
+struct Environment;
+/// Reports the findings of both. Error invalid_config: a fence device could not start.
+Status check_devices_and_secrets(Environment& env, const site::Topology& topology);
 
 } // namespace twinsite::operations

@@ -3,6 +3,7 @@
 #include <twinsite/base/text.hpp>
 #include <twinsite/operations/cluster_requests.hpp>
 #include <twinsite/operations/grants.hpp>
+#include <twinsite/operations/input_checks.hpp>
 #include <twinsite/operations/live.hpp>
 #include <twinsite/operations/prediction.hpp>
 #include <twinsite/operations/provision.hpp>
@@ -236,6 +237,7 @@ Status apply_topology(Environment& env, const site::Topology& topology,
 Result<Plan> plan(Environment& env, const ApplyRequest& /*request*/) {
     const auto topology = TRY(load_topology(env));
     TRY(env.cluster.acts() ? check_configuration_current(env, topology) : Status());
+    TRY(env.cluster.acts() ? check_devices_and_secrets(env, topology) : Status());
     return plan_apply(env, topology, change_options(env));
 }
 

@@ -6,6 +6,7 @@
 #include <twinsite/deploy/requirements.hpp>
 #include <twinsite/operations/disks/new_disks.hpp>
 #include <twinsite/operations/domains.hpp>
+#include <twinsite/operations/input_checks.hpp>
 #include <twinsite/operations/inspection.hpp>
 #include <twinsite/operations/live.hpp>
 #include <twinsite/operations/rolling.hpp>
@@ -297,6 +298,7 @@ Result<NodesPlan> plan_nodes(Environment& env, const EditedTopology& target, con
         env.reporter.findings(findings);
         return fail(ErrorKind::invalid_config, "the topology has errors; nothing was changed");
     }
+    TRY(check_devices_and_secrets(env, target.topology));
     // An addition has checked its own VM, and must not fail because of the others.
     TRY(how.addition ? Status() : check_vms_together(env, target.topology));
     return std::make_shared<Deployment>(env, target, how)->make_plan();

@@ -2,6 +2,7 @@
 #include <twinsite/base/input_text.hpp>
 #include <twinsite/base/text.hpp>
 #include <twinsite/base/value_rules.hpp>
+#include <twinsite/operations/environment.hpp>
 #include <twinsite/operations/input_checks.hpp>
 #include <twinsite/power/model_names.hpp>
 
@@ -82,6 +83,15 @@ std::vector<site::Finding> check_secret_contents(const site::Topology& topology)
         }
     }
     return findings;
+}
+
+Status check_devices_and_secrets(Environment& env, const site::Topology& topology) {
+    const auto errors = check_pdu_models(topology);
+    env.reporter.findings(errors);
+    env.reporter.findings(check_secret_contents(topology));
+    return errors.empty()
+               ? Status()
+               : fail(ErrorKind::invalid_config, "the topology has errors; nothing was changed");
 }
 
 } // namespace twinsite::operations

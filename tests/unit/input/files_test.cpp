@@ -5,9 +5,12 @@
 
 #include <twinsite/base/file.hpp>
 #include <twinsite/base/input_text.hpp>
+#include <twinsite/base/json_input.hpp>
 #include <twinsite/config/topology_file.hpp>
+#include <twinsite/operations/cluster_requests.hpp>
 #include <twinsite/operations/import.hpp>
 #include <twinsite/operations/input_checks.hpp>
+#include <twinsite/operations/provision.hpp>
 #include <twinsite/power/model.hpp>
 #include <twinsite/power/model_names.hpp>
 #include <twinsite/site/corosync_text.hpp>
@@ -17,6 +20,8 @@
 
 #include <fmt/format.h>
 #include <gmock/gmock.h>
+
+#include <nlohmann/json.hpp>
 
 namespace twinsite {
 namespace {
@@ -122,6 +127,34 @@ TEST(InputLimits, of_pdu_models) {
     const std::string open(32, '[');
     EXPECT_TRUE(check_json_nesting(open + R"("\"[" /*/ [ */ // [)"));
     EXPECT_FALSE(check_json_nesting(open + "// \"]\n /* ] */["));
+}
+
+TEST(InputLimits, of_json_from_programs_and_other_nodes) {
+    const auto nested = [](std::size_t depth) {
+        return std::string(depth, '[') + std::string(depth, ']');
+    };
+    EXPECT_TRUE(try_parse_json<nlohmann::json>(nested(32)).is_array());
+    EXPECT_TRUE(try_parse_json<nlohmann::json>(nested(33)).is_discarded());
+    EXPECT_THAT(error_in(deploy::parse_answer(R"({"report": {"x": )" + nested(200000) + "}}")),
+                HasSubstr("deeper than 32"));
+    EXPECT_THAT(error_in(deploy::parse_errand(R"({"protocol": )" + nested(200000) + "}", "1")),
+                HasSubstr("deeper than 32"));
+    EXPECT_THAT(error_in(deploy::parse_answer(std::string(json_size_limit, ' ') + "{}")),
+                HasSubstr("larger than 16 MiB"));
+}
+
+TEST(PduModelName, is_checked_by_apply_and_deploy) {
+    site::Topology topology = testing::example_topology();
+    topology.pdus.front().model = "AP8959";
+    for (const auto& operation :
+         {operations::make_operation("apply", operations::ApplyRequest{}),
+          operations::make_operation("deploy", operations::DeployRequest{})}) {
+        testing::FakeEnvironment fake(config::to_text(topology));
+        fake.cluster.running = true;
+        EXPECT_THAT(fake.execute(operation).error.value_or(Error()).message,
+                    HasSubstr("the topology has errors"));
+        EXPECT_THAT(fake.reporter.text, HasSubstr("AP8959"));
+    }
 }
 
 TEST(PduModelName, is_accepted_if_the_agent_can_load_it) {

@@ -251,6 +251,19 @@ TEST(Layering, each_tool_has_one_adapter) {
               std::vector<std::string>{"lib/deploy/session.cpp: BatchMode"});
 }
 
+/// Everything else goes through base/json_input.hpp.
+TEST(Layering, json_is_parsed_within_limits) {
+    auto found = occurrences({"agents", "arbiter", "cli", "fencing", "lib", "ocf", "twinsited"},
+                             {"son::parse("});
+    std::ranges::sort(found);
+    EXPECT_EQ(found, (std::vector<std::string>{
+                         "cli/commands/topology.cpp: son::parse(",         // its own output
+                         "lib/mirror/memory.cpp: son::parse(",             // skips what is too deep
+                         "lib/operations/provision/init.cpp: son::parse(", // its own output
+                         "lib/power/model.cpp: son::parse(",               // allows comments
+                     }));
+}
+
 TEST(Layering, a_c_library_stays_in_its_adapter) {
     for (const auto& [file, header] : includes()) {
         for (const auto& [prefix, folders] : c_libraries) {
