@@ -2,6 +2,7 @@
 #include "cli/commands/setup.hpp"
 
 #include <twinsite/operations/provision.hpp>
+#include <twinsite/operations/vm_set.hpp>
 
 namespace twinsite::cli {
 
@@ -102,6 +103,65 @@ void add_volume_commands(Command& volume) {
         volume, "Remove a disk that no VM uses; its data is kept");
 }
 
+Option cpu_count_option(const char* name, std::int64_t& count, const char* help) {
+    return {.names = name, .target = &count, .help = help, .range = {{1, 65536}}};
+}
+
+void add_hotplug_limits(Command& command, std::int64_t& memory_mib, std::int64_t& cpus) {
+    command.options.push_back(size_option("--max-memory", memory_mib,
+                                          "Allow memory to be hot-plugged up to this size", false));
+    command.options.push_back(
+        cpu_count_option("--max-cpus", cpus, "Allow CPUs to be hot-plugged up to this number"));
+}
+
+void add_new_hardware_options(Command& add, operations::AddVmRequest& request) {
+    add.options.insert(
+        add.options.end(),
+        {{"--cdrom", &request.cdroms, "ISO image to install from; repeat it for a driver CD", false,
+          "FILE"},
+         {"--add-disk", &request.add_disks, "Create a further disk; may be repeated", false,
+          "SIZE"},
+         {"--disk-bus",
+          &request.disk_bus,
+          "Default: according to --osinfo",
+          false,
+          "BUS",
+          {"virtio", "sata", "scsi"}},
+         {"--firmware",
+          &request.firmware,
+          "Default: according to --osinfo",
+          false,
+          "TYPE",
+          {"bios", "uefi", "uefi-secure"}},
+         {"--mac", &request.macs, "MAC address of the next NIC; may be repeated", false, "MAC"}});
+    add_hotplug_limits(add, request.max_memory_mib, request.max_cpus);
+}
+
+void add_vm_set_command(Command& vm) {
+    Command& set = vm.command("set", "Change a VM's memory, CPUs, disks, NICs or CDs");
+    auto& request = set.runs<operations::SetVmRequest>();
+    set.options = {
+        {"NAME", &request.name, "Name of the VM", true},
+        size_option("--memory", request.size.memory_mib, "Memory, such as 4G", false),
+        cpu_count_option("--cpus", request.size.cpus, "Number of virtual CPUs"),
+        {"--add-disk", &request.add_disks,
+         "Attach a new volume of a size such as 40G, or an existing LUN/VOLUME", false, "DISK"},
+        {"--remove-disk", &request.remove_disks,
+         "Detach a disk, such as vdb or LUN/VOLUME; its data is kept", false, "DISK"},
+        {"--add-nic", &request.add_nics, "Add a NIC: BRIDGE[,mac=MAC][,model=MODEL]", false, "NIC"},
+        {"--set-nic", &request.set_nics, "Connect a NIC to another bridge", false, "MAC=BRIDGE"},
+        {"--remove-nic", &request.remove_nics, "Remove a NIC", false, "MAC"},
+        {"--cdrom", &request.cdroms, "Insert an ISO image; DRIVE=FILE selects the drive", false,
+         "FILE"},
+        {"--eject", &request.eject, "Eject the CD from a drive such as sda, or from \"all\"", false,
+         "DRIVE"},
+        {.names = "--overcommit",
+         .target = &request.overcommit,
+         .help = "Proceed even if the VMs would no longer fit after a failure",
+         .incidental = true}};
+    add_hotplug_limits(set, request.size.max_memory_mib, request.size.max_cpus);
+}
+
 void add_vm_commands(Command& vm) {
     Command& add = vm.command("add", "Create a VM and start it");
     auto& request = add.runs<operations::AddVmRequest>();
@@ -136,6 +196,8 @@ void add_vm_commands(Command& vm) {
                    false, "ID"}),
         excluding(given_xml, {"--cpu-model", &request.cpu_model,
                               "CPU model (default: the best common one)", false, "MODEL"})};
+    add_new_hardware_options(add, request);
+    add_vm_set_command(vm);
 
     Command& fix = vm.command("fix", "Add the settings that failover needs to a domain XML");
     auto& fixed = fix.runs<operations::FixVmRequest>();

@@ -19,6 +19,9 @@ void apply_failover_settings(Xml& domain);
 /// Adds the UUID and the MAC addresses that libvirt would otherwise generate at every start.
 void complete_identity(Xml& domain, const RandomSource& random);
 
+/// With QEMU's prefix.
+std::string random_mac(const RandomSource& random);
+
 /// Tells the guest that its disk was copied or rolled back. False if DOMAIN has no fixed <genid>.
 bool renew_genid(Xml& domain, const RandomSource& random);
 

@@ -123,7 +123,7 @@ deploy::Errand virt_install_request(const AddVmRequest& add, const site::Platfor
         "--graphics=vnc,listen=socket", "--console=pty", "--memballoon=none",
         "--channel=unix,target.type=virtio,target.name=org.qemu.guest_agent.0"};
     for (const std::string& bridge : add.bridges) {
-        argv.push_back("--network=bridge=" + bridge);
+        argv.push_back(bridge == "none" ? "--network=none" : "--network=bridge=" + bridge);
     }
     if (!add.cpu_model.empty()) {
         argv.push_back("--cpu=" + add.cpu_model);

@@ -11,6 +11,8 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+
 namespace twinsite::operations {
 
 namespace {
@@ -21,13 +23,14 @@ std::string import_marker(const std::string& volume,
     return fmt::format("{}.importing.{}", beside, join(split(volume, "/"), "+"));
 }
 
-Status set_import_marker(Environment& env, const VmDesign& design, bool present) {
+Status set_import_marker(Environment& env, const VmDesign& design, const DesignedDisk& each,
+                         bool present) {
     deploy::Errand request;
     if (present) {
-        request.write = {{import_marker(design.disk), ""}};
+        request.write = {{import_marker(each.name), ""}};
     } else {
-        request.run = {{"rm", "-f", "--", import_marker(design.disk),
-                        import_marker(design.disk, env.topology_file)},
+        request.run = {{"rm", "-f", "--", import_marker(each.name),
+                        import_marker(each.name, env.topology_file)},
                        {}};
     }
     const auto answers = TRY(ask_all(env, design.storage.topology.members(), request));
@@ -38,6 +41,129 @@ Status set_import_marker(Environment& env, const VmDesign& design, bool present)
     }
     return {};
 }
+
+/// DATA_BYTES: of this image and the preceding ones, which share a pool.
+Status check_vm_volume(Environment& env, const VmDesign& design, const DesignedDisk& each,
+                       std::int64_t data_bytes) {
+    const site::Topology& topology = design.storage.topology;
+    if (each.volume == DesignedDisk::Volume::to_create) {
+        const NamedDisk disk = TRY(find_disk(topology, each.name));
+        TRY(check_no_leftover_disks(env, disk, "--lun"));
+    }
+    const bool exists = each.volume == DesignedDisk::Volume::existing;
+    if (!each.image) {
+        return {};
+    }
+    NamedDisk disk = TRY(find_disk(topology, each.name));
+    if (disk.lun->converged() && !disk.lun->has_replica_on(env.node)) {
+        return fail(ErrorKind::conflict,
+                    fmt::format("this host has no replica of {}; run the command on {}", each.name,
+                                disk.lun->replicas().front().node));
+    }
+    TRY(check_pool_space(env, topology, *disk.volume, data_bytes));
+    if (!exists && disk.lun->has_grants()) { // its only volume may be the hidden grant record
+        return grant_reader(env, *disk.lun).map([](const std::string&) {});
+    }
+    if (!exists) {
+        disk.volume = &disk.lun->volumes.front(); // shows that the target is reachable
+        return probe_volume(env, disk, design.guest.vm.name, false).map([](std::int64_t) {});
+    }
+    disk = TRY(find_unused(env, topology, each.name));
+    return check_image_fits(*each.image, disk,
+                            TRY(probe_volume(env, disk, design.guest.vm.name, false)));
+}
+
+Status check_vm_volumes(Environment& env, const VmDesign& design) {
+    const site::Topology& topology = design.storage.topology;
+    for (const site::DomainDisk& disk : site::domain_disks(topology, design.guest.domain)) {
+        const auto own = std::ranges::find(design.disks, disk.place, &DesignedDisk::name);
+        if (disk.volume != nullptr &&
+            (own == design.disks.end() ||
+             (own->volume == DesignedDisk::Volume::existing && !own->image))) {
+            TRY(check_no_partial_image(env, topology, disk.place));
+        }
+    }
+    std::int64_t data_bytes = 0;
+    for (const DesignedDisk& each : design.disks) {
+        data_bytes += each.image ? each.image->data_bytes : 0;
+        TRY(check_vm_volume(env, design, each, data_bytes));
+    }
+    return {};
+}
+
+Status import_image(Environment& env, const VmDesign& design, const DesignedDisk& each,
+                    const SourceImage& image) {
+    const std::string& vm = design.guest.vm.name;
+    const NamedDisk disk = TRY(find_disk(design.storage.topology, each.name));
+    if (each.volume != DesignedDisk::Volume::existing) {
+        const std::int64_t capacity = TRY(probe_volume(env, disk, vm, true));
+        TRY(check_image_fits(image, disk, capacity));
+    }
+    TRY(check_space(env, disk, image.data_bytes));
+    TRY(set_import_marker(env, design, each, true));
+    const bool is_zero = each.volume == DesignedDisk::Volume::to_create ||
+                         TRY(discard_volume(env, design.storage.topology, disk));
+    TRY(is_zero ? Status() : check_space(env, disk, image.bytes));
+    env.reporter.activity(env.node, "copy the image");
+    return write_image(env, image, disk, vm, is_zero);
+}
+
+/// The steps after which the VM's disks have their contents.
+Result<Plan> plan_vm_storage(Environment& env, const VmDesign& design) {
+    TRY(check_vm_volumes(env, design));
+    Plan result =
+        TRY(plan_nodes(env, design.storage, {{}, design.add_volumes, {design.guest}})).plan;
+    std::vector<std::string> exported;
+    for (const DesignedDisk& each : design.disks) {
+        if (each.volume != DesignedDisk::Volume::existing) {
+            const NamedDisk disk = TRY(find_disk(design.storage.topology, each.name));
+            env.reporter.note(fmt::format("New volume {}: {} MiB{}", each.name,
+                                          disk.volume->size_mib, each.image ? "" : ", empty"));
+            exported.push_back(each.name);
+        }
+    }
+    if (!exported.empty()) {
+        result.add(apply_step(env, design.storage.topology));
+        result.steps.back().name = "export " + join(exported, ", ");
+    }
+    for (const DesignedDisk& each : design.disks) {
+        if (!each.image) {
+            continue;
+        }
+        const bool is_new = each.volume == DesignedDisk::Volume::to_create;
+        const NamedDisk disk = TRY(find_disk(design.storage.topology, each.name));
+        const std::string path = one_line(each.image->path);
+        result.add({.node = env.node,
+                    .name = fmt::format("import {} into {}", path, each.name),
+                    .effect = is_new ? Effect::change : Effect::destructive,
+                    .details = {fmt::format(
+                        "{}$ qemu-img convert -n {} {}{}", env.node, path, volume_location(disk),
+                        is_new ? "" : "  # overwrites all data on " + each.name)},
+                    .run = [&env, design, each, image = *each.image] {
+                        return import_image(env, design, each, image);
+                    }});
+    }
+    return result;
+}
+
+/// Writes the files on this host, from where they are distributed.
+Step definition_step(Environment& env, const VmDesign& design, const Edit& add_vm) {
+    Step step = commit_step(env, "define VM " + design.guest.vm.name, add_vm);
+    step.run = [&env, design, commit = step.run]() -> Status {
+        for (const DesignedDisk& each : design.disks) {
+            TRY(set_import_marker(env, design, each, false));
+        }
+        deploy::Errand request;
+        for (const auto& [path, content] : design.files) {
+            request.write.push_back({path, content, 0600, {}, deploy::Origin::copied});
+        }
+        return env.remote.ask_one(env.node, request, std::chrono::minutes(1))
+            .and_then([&](const deploy::Answer&) { return commit(); });
+    };
+    return step;
+}
+
+} // namespace
 
 Status check_no_partial_image(Environment& env, const site::Topology& topology,
                               const std::string& volume) {
@@ -60,9 +186,7 @@ Status check_no_partial_image(Environment& env, const site::Topology& topology,
     return {};
 }
 
-/// A deployment would reattach the disks that `volume remove` has kept, with their data.
-Status check_no_leftover_disks(Environment& env, const VmDesign& design) {
-    const NamedDisk disk = TRY(find_disk(design.storage.topology, design.disk));
+Status check_no_leftover_disks(Environment& env, const NamedDisk& disk, std::string_view option) {
     NodeSessions nodes(env);
     const auto replicas = TRY(replica_space(nodes, *disk.volume));
     for (const ReplicaSpace& replica : replicas) {
@@ -71,106 +195,13 @@ Status check_no_leftover_disks(Environment& env, const VmDesign& design) {
             return fail(
                 ErrorKind::conflict,
                 fmt::format("{} already exists on {} and may hold data; choose another name, "
-                            "or reattach it with \"twinsite volume add\" and use --lun {}",
-                            replica.disk, replica.node->name(), design.disk));
+                            "or reattach it with \"twinsite volume add\" and use {} {}",
+                            replica.disk, replica.node->name(), option,
+                            site::volume_name(*disk.lun, *disk.volume)));
         }
     }
     return {};
 }
-
-Status check_vm_volumes(Environment& env, const VmDesign& design) {
-    const site::Topology& topology = design.storage.topology;
-    TRY(design.volume == VmDesign::Volume::to_create ? check_no_leftover_disks(env, design)
-                                                     : Status());
-    const bool exists = design.volume == VmDesign::Volume::existing;
-    for (const site::DomainDisk& disk : site::domain_disks(topology, design.guest.domain)) {
-        if (disk.volume != nullptr && (disk.place != design.disk || (exists && !design.image))) {
-            TRY(check_no_partial_image(env, topology, disk.place));
-        }
-    }
-    if (!design.image) {
-        return {};
-    }
-    NamedDisk disk = TRY(find_disk(topology, design.disk));
-    if (disk.lun->converged() && !disk.lun->has_replica_on(env.node)) {
-        return fail(ErrorKind::conflict,
-                    fmt::format("this host has no replica of {}; run the command on {}",
-                                design.disk, disk.lun->replicas().front().node));
-    }
-    TRY(check_pool_space(env, topology, *disk.volume, design.image->data_bytes));
-    if (!exists && disk.lun->has_grants()) { // its only volume may be the hidden grant record
-        return grant_reader(env, *disk.lun).map([](const std::string&) {});
-    }
-    if (!exists) {
-        disk.volume = &disk.lun->volumes.front(); // shows that the target is reachable
-        return probe_volume(env, disk, design.guest.vm.name, false).map([](std::int64_t) {});
-    }
-    disk = TRY(find_unused(env, topology, design.disk));
-    return check_image_fits(*design.image, disk,
-                            TRY(probe_volume(env, disk, design.guest.vm.name, false)));
-}
-
-Status import_image(Environment& env, const VmDesign& design, const SourceImage& image) {
-    const std::string& vm = design.guest.vm.name;
-    const NamedDisk disk = TRY(find_disk(design.storage.topology, design.disk));
-    if (design.volume != VmDesign::Volume::existing) {
-        const std::int64_t capacity = TRY(probe_volume(env, disk, vm, true));
-        TRY(check_image_fits(image, disk, capacity));
-    }
-    TRY(check_space(env, disk, image.data_bytes));
-    TRY(set_import_marker(env, design, true));
-    const bool is_zero = design.volume == VmDesign::Volume::to_create ||
-                         TRY(discard_volume(env, design.storage.topology, disk));
-    TRY(is_zero ? Status() : check_space(env, disk, image.bytes));
-    env.reporter.activity(env.node, "copy the image");
-    return write_image(env, image, disk, vm, is_zero);
-}
-
-/// The steps after which the VM's first disk has its contents.
-Result<Plan> plan_vm_storage(Environment& env, const VmDesign& design) {
-    TRY(check_vm_volumes(env, design));
-    Plan result =
-        TRY(plan_nodes(env, design.storage, {{}, design.add_volume, {design.guest}})).plan;
-    const bool is_new = design.volume == VmDesign::Volume::to_create;
-    if (design.volume != VmDesign::Volume::existing) {
-        const NamedDisk disk = TRY(find_disk(design.storage.topology, design.disk));
-        env.reporter.note(fmt::format("New volume {}: {} MiB{}", design.disk, disk.volume->size_mib,
-                                      design.image ? "" : ", empty"));
-        result.add(apply_step(env, design.storage.topology));
-        result.steps.back().name = "export " + design.disk;
-    }
-    if (design.image) {
-        const NamedDisk disk = TRY(find_disk(design.storage.topology, design.disk));
-        const std::string path = one_line(design.image->path);
-        result.add({.node = env.node,
-                    .name = fmt::format("import {} into {}", path, design.disk),
-                    .effect = is_new ? Effect::change : Effect::destructive,
-                    .details = {fmt::format(
-                        "{}$ qemu-img convert -n {} {}{}", env.node, path, volume_location(disk),
-                        is_new ? "" : "  # overwrites all data on " + design.disk)},
-                    .run = [&env, design, image = *design.image] {
-                        return import_image(env, design, image);
-                    }});
-    }
-    return result;
-}
-
-/// Writes the files on this host, from where they are distributed.
-Step definition_step(Environment& env, const VmDesign& design, const Edit& add_vm) {
-    Step step = commit_step(env, "define VM " + design.guest.vm.name, add_vm);
-    step.run = [&env, design, commit = step.run]() -> Status {
-        TRY(set_import_marker(env, design, false));
-        deploy::Errand request;
-        for (const auto& [path, content] : design.files) {
-            request.write.push_back({path, content, 0600, {}, deploy::Origin::copied});
-        }
-        return env.remote.ask_one(env.node, request, std::chrono::minutes(1))
-            .and_then([&](const deploy::Answer&) { return commit(); });
-    };
-    return step;
-}
-
-} // namespace
 
 Result<Plan> plan(Environment& env, const AddVmRequest& request) {
     const site::Topology topology = TRY(load_topology(env));
@@ -184,7 +215,7 @@ Result<Plan> plan(Environment& env, const AddVmRequest& request) {
     }
     site::Vm& vm = design->guest.vm;
     const Edit add_vm = setting({"vms", vm.name}, config::to_text(vm));
-    const auto complete = TRY(edit_topology(env, in_sequence({design->add_volume, add_vm})));
+    const auto complete = TRY(edit_topology(env, in_sequence({design->add_volumes, add_vm})));
     vm = *TRY(find_vm(complete.topology, vm.name)); // with its volumes resolved
     TRY(or_bad_request(check_designed_vm(env, *design)));
     env.reporter.note(fmt::format("VM {}: site {}, {} MiB of memory, {} vCPU{}", vm.name, vm.home,
@@ -196,6 +227,7 @@ Result<Plan> plan(Environment& env, const AddVmRequest& request) {
     } else {
         env.reporter.warning("notice: CPU models not compared: " + findings.error().message);
     }
+    result.append(TRY(plan_iso_copies(env, topology, design->isos)));
     result.add(definition_step(env, *design, add_vm));
     result.append(plan_distribution(env, complete, design->files));
     result.append(plan_chap_secrets(env, complete.topology, {design->guest}));

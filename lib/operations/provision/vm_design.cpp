@@ -3,38 +3,19 @@
 #include <twinsite/base/file.hpp>
 #include <twinsite/base/text.hpp>
 #include <twinsite/operations/disks/guests.hpp>
+#include <twinsite/site/disk_move.hpp>
 #include <twinsite/site/domain.hpp>
 #include <twinsite/site/domain_edit.hpp>
+#include <twinsite/site/hardware_edit.hpp>
 
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <set>
 
 namespace twinsite::operations {
 
 namespace {
-
-/// The LUN that is named after the site, otherwise its first one that can take another volume.
-Result<std::string> lun_for_new_volumes(const site::Topology& topology, const std::string& home) {
-    if (std::ranges::count(topology.sites, home) == 0) {
-        return fail(ErrorKind::invalid_config, no_such("site", home, topology.sites));
-    }
-    std::string best;
-    for (const site::Lun& lun : topology.luns) {
-        if (lun.home == home && lun.has_named_volumes() && site::may_change_volumes(lun) &&
-            (best.empty() || lun.name == home)) {
-            best = lun.name;
-        }
-    }
-    if (best.empty()) {
-        return fail(
-            ErrorKind::invalid_config,
-            fmt::format("site {} has no LUN that can take another named volume; create a disk "
-                        "with \"twinsite volume add\" or \"twinsite lun add\", and use --lun",
-                        home));
-    }
-    return best;
-}
 
 Result<Edit> adding_vm_volume(const site::Topology& topology, const std::string& name,
                               std::int64_t size_mib) {
@@ -50,36 +31,122 @@ Result<Edit> adding_vm_volume(const site::Topology& topology, const std::string&
     });
 }
 
-Status design_vm_volume(Environment& env, VmDesign& design, const site::Topology& topology,
-                        const AddVmRequest& add) {
-    if (add.site.empty()) {
-        design.disk = add.vm.luns.front();
-    } else {
-        design.disk = TRY(lun_for_new_volumes(topology, add.site)) + "/" + add.vm.name;
+Status design_vm_disk(Environment& env, VmDesign& design, const std::string& name,
+                      const AdditionalDisk& contents, bool is_new) {
+    const site::Topology& topology = design.storage.topology;
+    DesignedDisk disk{name};
+    if (!contents.image.empty()) {
+        disk.image = TRY(inspect_image(env, contents.image));
     }
-    if (const auto disk = find_disk(topology, design.disk)) {
-        TRY(check_not_grant_volume(*disk));
-        design.disk = site::volume_name(*disk->lun, *disk->volume);
+    if (const auto found = find_disk(topology, name)) {
+        TRY(check_not_grant_volume(*found));
+        disk.name = site::volume_name(*found->lun, *found->volume);
     }
-    if (add.site.empty() && add.disk_mib == 0) {
-        design.volume = VmDesign::Volume::existing;
-    } else if (!find_disk(topology, design.disk)) {
-        design.volume = VmDesign::Volume::to_create;
-        const std::int64_t image_mib = design.image ? ((design.image->bytes - 1) >> 20) + 1 : 0;
-        design.add_volume = TRY(
-            adding_vm_volume(topology, design.disk, add.disk_mib > 0 ? add.disk_mib : image_mib));
-    } else if (topology_committed(env)) {
-        design.volume = VmDesign::Volume::from_interrupted_run;
+    if (!is_new) {
+        disk.volume = DesignedDisk::Volume::existing;
+    } else if (!find_disk(topology, disk.name)) {
+        disk.volume = DesignedDisk::Volume::to_create;
+        const std::int64_t image_mib = disk.image ? ((disk.image->bytes - 1) >> 20) + 1 : 0;
+        const Edit edit = TRY(adding_vm_volume(
+            topology, disk.name, contents.size_mib > 0 ? contents.size_mib : image_mib));
+        design.add_volumes = in_sequence({design.add_volumes, edit});
+    } else if (topology_committed(env) &&
+               std::ranges::count(design.disks, disk.name, &DesignedDisk::name) == 0) {
+        disk.volume = DesignedDisk::Volume::from_interrupted_run;
     } else {
         return fail(ErrorKind::conflict,
                     fmt::format("volume {0} already exists and may hold data; to use it, specify "
                                 "--lun {0} without --site and --disk-size (--image overwrites it)",
-                                design.disk));
+                                disk.name));
     }
-    design.storage = TRY(edit_topology(env, design.add_volume));
-    if (design.image && add.disk_mib > 0) {
-        const NamedDisk disk = TRY(find_disk(design.storage.topology, design.disk));
-        TRY(check_image_fits(*design.image, disk, add.disk_mib << 20));
+    design.storage = TRY(edit_topology(env, design.add_volumes));
+    if (disk.image && contents.size_mib > 0) {
+        const NamedDisk volume = TRY(find_disk(design.storage.topology, disk.name));
+        TRY(check_image_fits(*disk.image, volume, contents.size_mib << 20));
+    }
+    design.disks.push_back(std::move(disk));
+    return {};
+}
+
+Status design_vm_disks(Environment& env, VmDesign& design, const site::Topology& topology,
+                       const AddVmRequest& add) {
+    design.storage.topology = topology;
+    const std::string first =
+        add.site.empty()
+            ? add.vm.luns.front()
+            : TRY(lun_for_new_volumes(topology, add.site, add.site)) + "/" + add.vm.name;
+    TRY(design_vm_disk(env, design, first, {add.image, add.disk_mib},
+                       !add.site.empty() || add.disk_mib > 0));
+    std::vector<AdditionalDisk> more = add.more_disks;
+    for (const std::string& size : add.add_disks) {
+        const std::int64_t mib = TRY(parse_disk_mib(size));
+        more.push_back({"", mib});
+    }
+    const std::string lun = first.substr(0, first.find('/'));
+    int number = 1;
+    for (const AdditionalDisk& disk : more) {
+        TRY(design_vm_disk(env, design, additional_volume_name(lun, add.vm.name, ++number), disk,
+                           true));
+    }
+    return {};
+}
+
+/// An image takes the place of the next disk that is not on a volume, if there is one.
+Status attach_additional_disks(const VmDesign& design, site::Xml& domain) {
+    const site::Topology& topology = design.storage.topology;
+    for (const DesignedDisk& each : std::span(design.disks).subspan(1)) {
+        const NamedDisk disk = TRY(find_disk(topology, each.name));
+        auto foreign = site::domain_disks(topology, domain);
+        std::erase_if(foreign, [](const site::DomainDisk& one) { return one.volume != nullptr; });
+        if (each.image && !foreign.empty()) {
+            site::set_source(*site::disk_called(domain, foreign.front().device), *disk.lun,
+                             *disk.volume);
+            site::attach_volume(domain, *disk.lun, *disk.volume);
+        } else {
+            site::add_disk(domain, {}, topology, *disk.lun, *disk.volume);
+        }
+    }
+    return {};
+}
+
+Status assign_macs(site::Xml& domain, std::span<const std::string> macs) {
+    std::set<std::string> assigned;
+    for (site::Xml& nic : domain.ensure("devices").children) {
+        if (nic.name != "interface" || macs.empty()) {
+            continue;
+        }
+        if (!macs.front().empty()) {
+            const std::string mac = TRY(site::parse_mac(macs.front()));
+            if (!assigned.insert(mac).second) {
+                return fail(ErrorKind::invalid_config, "two NICs have the MAC address " + mac);
+            }
+            nic.ensure("mac").set("address", mac);
+        }
+        macs = macs.subspan(1);
+    }
+    return macs.empty()
+               ? Status()
+               : fail(ErrorKind::invalid_config,
+                      "there are more MAC addresses than NICs; give one --bridge for each --mac");
+}
+
+Status design_vm_hardware(const VmDesign& design, const AddVmRequest& add, site::Xml& domain) {
+    TRY(attach_additional_disks(design, domain));
+    TRY(add.disk_bus.empty() ? Status() : site::set_disk_bus(domain, add.disk_bus));
+    TRY(add.firmware.empty() ? Status() : site::set_firmware(domain, add.firmware));
+    TRY(site::resize(domain, {0, add.max_memory_mib, add.cpus, add.max_cpus}));
+    TRY(assign_macs(domain, add.macs));
+    // A SATA drive cannot be added later without a restart.
+    const bool spare = add.like.empty() && add.vm.config.empty() && add.cloud_init.empty();
+    auto drives = site::cd_drives(domain, add.like.empty() ? add.vm.name : add.like);
+    while (drives.size() < std::max<std::size_t>(design.isos.size(), spare ? 1 : 0)) {
+        drives.push_back(site::add_cd_drive(domain, {}));
+    }
+    for (std::size_t i = 0; i < design.isos.size(); ++i) {
+        site::set_medium(domain, drives[i], design.isos[i].path);
+    }
+    if (!design.isos.empty()) {
+        site::boot_installer_from(domain, drives.front());
     }
     return {};
 }
@@ -107,9 +174,10 @@ Status design_vm_domain(Environment& env, VmDesign& design, const AddVmRequest& 
     const std::string& name = add.vm.name;
     const DomainFile file = TRY(original_domain(env, topology, add));
     site::Xml domain = file.domain;
-    const bool new_contents = design.image || design.volume != VmDesign::Volume::existing;
+    const DesignedDisk& first = design.disks.front();
+    const bool new_contents = first.image || first.volume != DesignedDisk::Volume::existing;
     if (new_contents || add.vm.config.empty()) {
-        const NamedDisk disk = TRY(find_disk(topology, design.disk));
+        const NamedDisk disk = TRY(find_disk(topology, first.name));
         if (!add.like.empty()) {
             domain = site::domain_like(
                 domain, {name, *disk.lun, *disk.volume, add.memory_mib, add.cpus}, system_random);
@@ -122,6 +190,7 @@ Status design_vm_domain(Environment& env, VmDesign& design, const AddVmRequest& 
         domain.ensure("name").text = name;
     }
     site::complete_identity(domain, system_random);
+    TRY(design_vm_hardware(design, add, domain));
     site::add_target_logins(domain, topology);
     site::apply_failover_settings(domain);
     if (!add.cloud_init.empty() || site::has_seed_image(domain, add.like)) {
@@ -136,9 +205,17 @@ Status design_vm_domain(Environment& env, VmDesign& design, const AddVmRequest& 
 
 Result<site::Vm> topology_entry_for(const VmDesign& design, const AddVmRequest& add) {
     const site::Topology& topology = design.storage.topology;
-    const site::VmWish entry{add.vm.name, add.site.empty() ? add.vm.luns : std::vector{design.disk},
-                             design.guest.vm.config};
+    site::VmWish entry{add.vm.name,
+                       add.site.empty() ? add.vm.luns : std::vector{design.disks.front().name},
+                       design.guest.vm.config};
+    for (const DesignedDisk& disk : std::span(design.disks).subspan(1)) {
+        entry.luns.front() = design.disks.front().name; // no longer the LUN's only volume
+        entry.luns.push_back(disk.name);
+    }
     site::Vm vm = TRY(site::new_vm(topology, entry, design.guest.domain));
+    if (add.vm.config.empty() || add.max_cpus > 0) {
+        vm.cpus = std::min(vm.cpus, site::domain_size(design.guest.domain).cpus);
+    }
     if (const auto model = find_vm(topology, add.like)) {
         vm.shutdown_timeout = (*model)->shutdown_timeout;
         vm.start_timeout = (*model)->start_timeout;
@@ -148,6 +225,48 @@ Result<site::Vm> topology_entry_for(const VmDesign& design, const AddVmRequest& 
 }
 
 } // namespace
+
+Result<std::string> lun_for_new_volumes(const site::Topology& topology, const std::string& home,
+                                        const std::string& preferred) {
+    if (std::ranges::count(topology.sites, home) == 0) {
+        return fail(ErrorKind::invalid_config, no_such("site", home, topology.sites));
+    }
+    std::string best;
+    for (const site::Lun& lun : topology.luns) {
+        if (lun.home == home && lun.has_named_volumes() && site::may_change_volumes(lun) &&
+            (best.empty() || lun.name == preferred)) {
+            best = lun.name;
+        }
+    }
+    if (best.empty()) {
+        return fail(
+            ErrorKind::invalid_config,
+            fmt::format(
+                "site {} has no LUN that can take another named volume; create a disk "
+                "with \"twinsite volume add\" or \"twinsite lun add\", and use --lun or --add-disk",
+                home));
+    }
+    return best;
+}
+
+std::string additional_volume_name(const std::string& lun, const std::string& vm, int number) {
+    return fmt::format("{}/{}-{}", lun, vm, number);
+}
+
+Result<std::int64_t> parse_disk_mib(const std::string& text) {
+    const std::size_t unit = text.find_first_not_of("0123456789");
+    const std::uint64_t bytes =
+        unit == std::string::npos
+            ? 0
+            : parse_data_size(text.substr(0, unit), text.substr(unit)).value_or(0);
+    if (bytes == 0) {
+        return fail(
+            ErrorKind::invalid_config,
+            fmt::format("\"{}\" is not a positive whole number with a unit, such as 512M or 40G",
+                        printable(text)));
+    }
+    return static_cast<std::int64_t>((bytes - 1) >> 20) + 1;
+}
 
 Result<VmDesign> design_vm(Environment& env, const site::Topology& topology,
                            const AddVmRequest& add) {
@@ -161,10 +280,10 @@ Result<VmDesign> design_vm(Environment& env, const site::Topology& topology,
     }
     VmDesign design;
     design.guest.vm.config = env.path(fmt::format("/etc/twinsite/vm/{}.xml", add.vm.name));
-    if (!add.image.empty()) {
-        design.image = TRY(inspect_image(env, add.image));
+    TRY(design_vm_disks(env, design, topology, add));
+    for (const std::string& file : add.cdroms) {
+        design.isos.push_back(TRY(inspect_iso(env, file)));
     }
-    TRY(design_vm_volume(env, design, topology, add));
     TRY(design_vm_domain(env, design, add));
     design.guest.vm = TRY(topology_entry_for(design, add));
     return design;
@@ -185,12 +304,13 @@ Status check_designed_vm(Environment& env, const VmDesign& design) {
         return fail(refusal_for(findings.front()));
     }
     for (const site::DomainDisk& disk : site::domain_disks(topology, design.guest.domain)) {
-        if (design.image && disk.place == design.disk && disk.bytes > 0 &&
-            (disk.offset > 0 || disk.bytes < design.image->bytes)) {
+        const DesignedDisk& first = design.disks.front();
+        if (first.image && disk.place == first.name && disk.bytes > 0 &&
+            (disk.offset > 0 || disk.bytes < first.image->bytes)) {
             return fail(ErrorKind::invalid_config,
                         fmt::format("the image is written to the start of {}, but the domain XML "
                                     "uses a different part of it; remove <slices>",
-                                    design.disk));
+                                    first.name));
         }
     }
     report_advice(env, findings);

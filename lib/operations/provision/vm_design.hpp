@@ -3,19 +3,25 @@
 
 #include "lib/operations/provision/image.hpp"
 #include "lib/operations/provision/stages.hpp"
+#include "lib/operations/provision/vm_media.hpp"
 
 #include <twinsite/operations/domains.hpp>
 
 namespace twinsite::operations {
 
-struct VmDesign {
+struct DesignedDisk {
     enum class Volume { existing, to_create, from_interrupted_run };
 
-    std::string disk; ///< the first one: LUN or LUN/VOLUME
+    std::string name; ///< LUN or LUN/VOLUME
     Volume volume = Volume::existing;
-    Edit add_volume = unchanged;
-    EditedTopology storage; ///< with that volume, but without the VM
-    std::optional<SourceImage> image;
+    std::optional<SourceImage> image{};
+};
+
+struct VmDesign {
+    std::vector<DesignedDisk> disks; ///< the first one, and the additional new ones
+    Edit add_volumes = unchanged;
+    EditedTopology storage; ///< with those volumes, but without the VM
+    std::vector<IsoImage> isos;
     site::VmDomain guest;
     PendingFiles files; ///< the domain XML and any cloud-init image
 };
@@ -26,6 +32,20 @@ Result<VmDesign> design_vm(Environment& env, const site::Topology& topology,
 /// Checks the new VM together with the others, and reports its warnings. Findings that concern
 /// only other VMs are no reason to refuse it.
 Status check_designed_vm(Environment& env, const VmDesign& design);
+
+/// PREFERRED, otherwise the first LUN of the site HOME that can take another volume.
+Result<std::string> lun_for_new_volumes(const site::Topology& topology, const std::string& home,
+                                        const std::string& preferred);
+/// "red/web-2".
+std::string additional_volume_name(const std::string& lun, const std::string& vm, int number);
+/// Of a size such as "40G".
+Result<std::int64_t> parse_disk_mib(const std::string& text);
+
+Status check_no_partial_image(Environment& env, const site::Topology& topology,
+                              const std::string& volume);
+/// A deployment would reattach the disks that `volume remove` has kept, with their data. OPTION
+/// is the one that takes an existing volume.
+Status check_no_leftover_disks(Environment& env, const NamedDisk& disk, std::string_view option);
 
 /// The domain that virt-install proposes, with a machine type and a CPU that every compute host
 /// provides. Its disk is a placeholder. Changes nothing on the hosts.

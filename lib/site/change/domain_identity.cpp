@@ -182,6 +182,11 @@ void resize_domain(Xml& domain, const NewDomain& wanted) {
 
 } // namespace
 
+std::string random_mac(const RandomSource& random) {
+    return fmt::format("52:54:00:{:02x}:{:02x}:{:02x}", random() & 0xffU, random() & 0xffU,
+                       random() & 0xffU);
+}
+
 void complete_identity(Xml& domain, const RandomSource& random) {
     if (child_or_empty(domain, "uuid").text.empty()) {
         std::string uuid = random_uuid(random);
@@ -195,9 +200,7 @@ void complete_identity(Xml& domain, const RandomSource& random) {
     }
     for (Xml& device : domain.ensure("devices").children) {
         if (device.name == "interface" && !device.ensure("mac").has("address")) {
-            device.ensure("mac").set("address",
-                                     fmt::format("52:54:00:{:02x}:{:02x}:{:02x}", random() & 0xffU,
-                                                 random() & 0xffU, random() & 0xffU));
+            device.ensure("mac").set("address", random_mac(random));
         }
     }
 }

@@ -1,0 +1,284 @@
+// Turns the options of `vm set` into a new domain XML. On a resumed run, it may already have them.
+#include "lib/operations/provision/vm_change.hpp"
+
+#include <twinsite/base/text.hpp>
+#include <twinsite/site/domain.hpp>
+#include <twinsite/site/domain_edit.hpp>
+#include <twinsite/site/hardware_edit.hpp>
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+namespace twinsite::operations {
+
+namespace {
+
+struct NicOption {
+    std::string bridge;
+    std::string mac{};
+    std::string model{};
+};
+
+Result<NicOption> parse_nic_option(const std::string& text) {
+    NicOption nic{text.substr(0, text.find(','))};
+    const std::vector<std::string> models{"virtio", "e1000e", "e1000", "vmxnet3", "rtl8139"};
+    for (const std::string& part : split(text.substr(nic.bridge.size()), ",")) {
+        const std::string value = part.substr(part.find('=') + 1);
+        if (part.starts_with("mac=")) {
+            nic.mac = TRY(or_bad_request(site::parse_mac(value)));
+        } else if (!part.starts_with("model=")) {
+            return bad_request(fmt::format(
+                "\"{}\" is not of the form BRIDGE[,mac=MAC][,model=MODEL]", printable(text)));
+        } else if (std::ranges::count(models, value) == 0) {
+            return bad_request(no_such("NIC model", value, models));
+        } else {
+            nic.model = value;
+        }
+    }
+    return nic;
+}
+
+class HardwareEditor {
+public:
+    HardwareEditor(Environment& env, VmChange& change)
+        : env_(env)
+        , change_(change) {}
+
+    Status remove_disk(const std::string& word) {
+        auto disks = site::domain_disks(change_.storage, domain_);
+        std::ranges::move(site::domain_disks(change_.storage, change_.live),
+                          std::back_inserter(disks));
+        const auto known = names_of("disk");
+        std::erase_if(disks, [&](auto& each) { return each.device != word && each.place != word; });
+        const std::string place = choose(disks.empty() ? word : disks.front().place);
+        if (disks.empty() && !repeats_choice_ &&
+            std::ranges::count(change_.vm.disks(), word) == 0) {
+            return bad_request(no_such("disk", word, known));
+        }
+        for (const site::DomainDisk& disk : disks) {
+            if (disk.place == place) {
+                site::remove_hardware(domain_, "disk", disk.device);
+                change_.goal.requested.emplace("disk", disk.device);
+            }
+        }
+        change_.detached.push_back(place);
+        return {};
+    }
+
+    Status add_disk(const std::string& word) {
+        const bool is_size =
+            word.find_first_of("0123456789") == 0 && !find_disk(change_.storage, word);
+        const std::string name = is_size ? TRY(create_volume(word)) : choose(word);
+        const NamedDisk disk = TRY(find_disk(change_.storage, name));
+        const std::string place = site::volume_name(*disk.lun, *disk.volume);
+        TRY(check_attachable(disk, place));
+        const auto present = site::whole_disks_on(*disk.lun, *disk.volume, domain_);
+        const std::string device =
+            present.empty()
+                ? site::add_disk(domain_, change_.live, change_.storage, *disk.lun, *disk.volume)
+                : present.front();
+        const auto open = site::domain_disks(change_.storage, change_.live);
+        if (std::ranges::any_of(
+                open, [&](auto& each) { return each.place == place && each.device != device; })) {
+            return fail(
+                ErrorKind::conflict,
+                fmt::format("the running VM has {} under another name; restart it first", place));
+        }
+        change_.goal.requested.emplace("disk", device);
+        change_.attached.push_back(place);
+        return {};
+    }
+
+    Status remove_nic(const std::string& word) {
+        const std::string mac = choose(TRY(or_bad_request(site::parse_mac(word))));
+        if (site::find_hardware(domain_, "nic", mac) == nullptr &&
+            site::find_hardware(change_.live, "nic", mac) == nullptr && !repeats_choice_) {
+            return bad_request(no_such("NIC", mac, names_of("nic")));
+        }
+        site::remove_hardware(domain_, "nic", mac);
+        return claim("nic", mac);
+    }
+
+    Status set_nic(const std::string& word) {
+        const std::size_t equals = word.find('=');
+        if (equals == std::string::npos) {
+            return bad_request(
+                fmt::format("\"{}\" is not of the form MAC=BRIDGE", printable(word)));
+        }
+        const std::string mac = TRY(or_bad_request(site::parse_mac(word.substr(0, equals))));
+        change_.bridges.push_back(word.substr(equals + 1));
+        TRY(or_bad_request(site::connect_nic(domain_, mac, change_.bridges.back())));
+        return claim("nic", mac);
+    }
+
+    Status add_nic(const std::string& word) {
+        const NicOption nic = TRY(parse_nic_option(word));
+        const std::string mac = choose(nic.mac.empty() ? site::random_mac(system_random) : nic.mac);
+        if (site::find_hardware(domain_, "nic", mac) == nullptr) {
+            site::add_nic(domain_, nic.bridge, mac, nic.model);
+        } else if (!repeats_choice_) {
+            return bad_request(fmt::format("{} already has the NIC {}; change it with --set-nic",
+                                           change_.vm.name, mac));
+        }
+        change_.bridges.push_back(nic.bridge);
+        return claim("nic", mac);
+    }
+
+    Status eject(const std::string& word) {
+        TRY(word == "all" ? Status() : check_drive(word));
+        for (const std::string& drive :
+             word == "all" ? site::cd_drives(domain_, change_.vm.name) : std::vector{word}) {
+            site::set_medium(domain_, drive, "");
+            change_.goal.requested.emplace("cdrom", drive);
+        }
+        return {};
+    }
+
+    Status insert(const std::string& word) {
+        const std::size_t end = word.find_first_not_of("abcdefghijklmnopqrstuvwxyz");
+        const bool named = end != std::string::npos && word[end] == '=';
+        const std::string drive = named ? word.substr(0, end) : next_drive();
+        TRY(check_drive(drive));
+        change_.isos.push_back(
+            TRY(or_bad_request(inspect_iso(env_, word.substr(named ? end + 1 : 0)))));
+        site::set_medium(domain_, drive, change_.isos.back().path);
+        return claim("cdrom", drive);
+    }
+
+private:
+    /// PROPOSAL, unless an unfinished run has chosen otherwise at this point.
+    std::string choose(const std::string& proposal) {
+        const std::string key = fmt::format("hardware {}", change_.choices.size());
+        const std::string earlier = env_.checkpoint.get(key);
+        repeats_choice_ = !earlier.empty();
+        return change_.choices[key] = repeats_choice_ ? earlier : proposal;
+    }
+
+    Status claim(const char* kind, const std::string& device) {
+        change_.goal.requested.emplace(kind, device);
+        return claimed_.insert(device).second
+                   ? Status()
+                   : bad_request(device + " is changed by more than one option");
+    }
+
+    [[nodiscard]] std::vector<std::string> names_of(std::string_view kind) const {
+        std::vector<std::string> names;
+        for (const site::HardwareItem& item : site::hardware_of(change_.storage, domain_)) {
+            if (item.kind == kind) {
+                names.push_back(item.device);
+            }
+        }
+        return names;
+    }
+
+    [[nodiscard]] Status check_drive(const std::string& drive) const {
+        return site::find_hardware(domain_, "cdrom", drive) != nullptr
+                   ? Status()
+                   : bad_request(no_such("CD-ROM drive", drive, names_of("cdrom")));
+    }
+
+    std::string next_drive() {
+        for (const std::string& drive : site::cd_drives(domain_, change_.vm.name)) {
+            if (!claimed_.contains(drive)) {
+                return drive;
+            }
+        }
+        return site::add_cd_drive(domain_, change_.live);
+    }
+
+    Result<std::string> create_volume(const std::string& size) {
+        const std::int64_t mib = TRY(or_bad_request(parse_disk_mib(size)));
+        const site::Vm& vm = change_.vm;
+        const std::string lun =
+            TRY(or_bad_request(lun_for_new_volumes(change_.storage, vm.home, vm.luns.front())));
+        int number = 2;
+        while (find_disk(change_.storage, additional_volume_name(lun, vm.name, number))) {
+            ++number;
+        }
+        std::string name = choose(additional_volume_name(lun, vm.name, number));
+        const bool exists = find_disk(change_.storage, name).has_value();
+        const Edit edit = TRY(adding_volume(change_.storage, {name, mib}));
+        change_.add_volumes = in_sequence({change_.add_volumes, edit});
+        change_.storage = TRY(or_bad_request(edit_topology(env_, change_.add_volumes))).topology;
+        const NamedDisk disk = TRY(find_disk(change_.storage, name));
+        if (!exists) {
+            TRY(check_no_leftover_disks(env_, disk, "--add-disk"));
+        } else if (!vm.uses(*disk.lun, *disk.volume)) { // both are written in one step
+            return fail(ErrorKind::conflict,
+                        fmt::format("{} was created since this command was interrupted; use "
+                                    "\"twinsite volume add\" and --add-disk LUN/VOLUME",
+                                    name));
+        }
+        change_.new_volumes.push_back(name);
+        return name;
+    }
+
+    Status check_attachable(const NamedDisk& disk, const std::string& place) {
+        TRY(check_not_grant_volume(disk));
+        if (std::ranges::count(change_.detached, place) > 0) {
+            return bad_request(place + " is both removed and added");
+        }
+        if (std::ranges::count(disk.lun->target.external_volumes, disk.volume->name) > 0) {
+            return fail(ErrorKind::conflict,
+                        place + " is open to external initiators; add it to the domain XML as "
+                                "<shareable/>");
+        }
+        if (std::ranges::count(change_.new_volumes, place) > 0) {
+            return {};
+        }
+        if (!change_.vm.uses(*disk.lun, *disk.volume)) {
+            TRY(find_unused(env_, change_.storage, place).map([](const NamedDisk&) {}));
+        }
+        TRY(check_no_partial_image(env_, change_.storage, place));
+        return disk.lun->converged()
+                   ? Status()
+                   : probe_volume(env_, disk, change_.vm.name, false).map([](std::int64_t) {});
+    }
+
+    Environment& env_;
+    VmChange& change_;
+    site::Xml& domain_ = change_.goal.domain;
+    std::set<std::string> claimed_;
+    bool repeats_choice_ = false; ///< in the last call of choose()
+};
+
+} // namespace
+
+Status design_vm_change(Environment& env, const SetVmRequest& request, VmChange& change) {
+    site::Xml& domain = change.goal.domain = change.file.domain;
+    site::adopt_macs(domain, change.live);
+    TRY(or_bad_request(site::resize(domain, request.size)));
+    if (request.size.memory_mib > 0) {
+        change.goal.requested.emplace("memory", "");
+    }
+    if (request.size.cpus > 0) {
+        change.goal.requested.emplace("cpus", "");
+    }
+    HardwareEditor editor(env, change);
+    bool any = request.size.max_memory_mib > 0 || request.size.max_cpus > 0;
+    for (const auto& [words, edit] :
+         {std::pair{&request.remove_disks, &HardwareEditor::remove_disk},
+          {&request.add_disks, &HardwareEditor::add_disk},
+          {&request.remove_nics, &HardwareEditor::remove_nic},
+          {&request.set_nics, &HardwareEditor::set_nic},
+          {&request.add_nics, &HardwareEditor::add_nic},
+          {&request.eject, &HardwareEditor::eject},
+          {&request.cdroms, &HardwareEditor::insert}}) {
+        for (const std::string& word : *words) {
+            TRY((editor.*edit)(word));
+            any = true;
+        }
+    }
+    if (!any && change.goal.requested.empty()) {
+        return bad_request("specify what to change, such as --memory, --cpus or --add-disk");
+    }
+    if (!change.detached.empty() && site::domain_disks(change.storage, domain).empty()) {
+        return bad_request(fmt::format(
+            "{0} would have no disk left; to remove the VM, use \"twinsite vm remove {0}\"",
+            change.vm.name));
+    }
+    return {};
+}
+
+} // namespace twinsite::operations

@@ -1,0 +1,189 @@
+#include "lib/operations/provision/vm_hotplug.hpp"
+
+#include <twinsite/grant/domain.hpp>
+#include <twinsite/site/hardware_edit.hpp>
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+namespace twinsite::operations {
+
+namespace {
+
+/// Linux ignores a module that is not a multiple of its memory block size.
+constexpr std::int64_t memory_block_mib = 128;
+constexpr std::chrono::seconds unplug_timeout{30};
+constexpr std::chrono::minutes hotplug_grant_timeout{1};
+
+tl::unexpected<Error> needs_restart(std::string reason) {
+    return fail(ErrorKind::conflict, std::move(reason));
+}
+
+deploy::Program device_command(const char* verb, const site::Xml& live, const site::Xml& device) {
+    return {virsh(verb, live, {"--file", "/dev/stdin", "--live"}), site::to_text(device)};
+}
+
+Result<deploy::Program> memory_command(const site::Xml& live, std::int64_t mib) {
+    const site::DomainSize now = site::domain_size(live);
+    if (mib < now.memory_mib) {
+        return needs_restart("memory cannot be removed from a running guest");
+    }
+    if (mib > now.max_memory_mib) {
+        return needs_restart(fmt::format(
+            "the VM was started with a maximum of {} MiB (--max-memory)", now.max_memory_mib));
+    }
+    if ((mib - now.memory_mib) % memory_block_mib != 0) {
+        return needs_restart(
+            fmt::format("memory is hot-plugged in multiples of {} MiB", memory_block_mib));
+    }
+    site::Xml dimm{"memory", {{"model", "dimm"}}, {}};
+    dimm.ensure("target").children = {
+        {"size", {{"unit", "MiB"}}, {}, std::to_string(mib - now.memory_mib)},
+        {"node", {}, {}, "0"}};
+    return device_command("attach-device", live, dimm);
+}
+
+Result<deploy::Program> cpus_command(const site::Xml& live, std::int64_t cpus) {
+    if (const std::int64_t most = site::domain_size(live).max_cpus; cpus > most) {
+        return needs_restart(
+            fmt::format("the VM was started with a maximum of {} (--max-cpus)", most));
+    }
+    return deploy::Program{virsh("setvcpus", live, {"--count", std::to_string(cpus), "--live"}),
+                           {}};
+}
+
+/// libvirt requires everything but the source to be as it is in the running domain.
+Result<deploy::Program> source_command(site::Xml live, const site::HardwareChange& change) {
+    if (change.kind == "nic") {
+        TRY(site::connect_nic(live, change.device, change.to));
+    } else if (change.kind == "cdrom") {
+        site::set_medium(live, change.device, change.to == "empty" ? "" : change.to);
+    } else {
+        return needs_restart("the running VM has another volume under this name");
+    }
+    auto command = device_command("update-device", live,
+                                  *site::find_hardware(live, change.kind, change.device));
+    command.argv.emplace_back("--force"); // even if the guest has locked the tray
+    return command;
+}
+
+Result<std::string> with_disk_grant(Environment& env, grant::Client& grants,
+                                    const site::Topology& topology, const site::Xml& live,
+                                    const std::string& disk) {
+    grant::Targets targets;
+    for (const site::Lun& lun : topology.luns) {
+        if (lun.has_grants()) {
+            targets.emplace(lun.target.iqn, grant::default_port);
+        }
+    }
+    const Deadline deadline = env.deadline(hotplug_grant_timeout);
+    return grant::acquire_for_device(grants, disk, live.child("name")->text, targets,
+                                     {env.clock, deadline});
+}
+
+/// A guest can deflate its balloon again, so a reduction stays pending.
+Status adjust_balloon(Session& host, site::Xml live, std::int64_t mib) {
+    const site::Xml* balloon = live.ensure("devices").child("memballoon");
+    if (balloon == nullptr || balloon->get("model") == "none") {
+        return {};
+    }
+    const std::int64_t size = std::min(mib, site::domain_size(live).memory_mib);
+    return host.execute(virsh("setmem", live, {"--size", fmt::format("{}MiB", size), "--live"}));
+}
+
+/// detach-device succeeds before the guest has released the device.
+Result<site::Xml> domain_after_unplug(Environment& env, Session& host, const site::Xml& domain,
+                                      const site::HardwareChange& change) {
+    Result<site::Xml> live;
+    poll_until(env.clock, env.deadline(unplug_timeout), Milliseconds(1000), [&] {
+        live = live_domain(host, domain);
+        return !live || site::find_hardware(*live, change.kind, change.device) == nullptr;
+    });
+    return live;
+}
+
+void remove_auth_elements(site::Xml& element) {
+    std::erase_if(element.children, [](const site::Xml& part) { return part.name == "auth"; });
+    std::ranges::for_each(element.children, remove_auth_elements);
+}
+
+} // namespace
+
+Result<deploy::Program> hotplug_command(const HardwareGoal& goal, const site::Xml& live,
+                                        const site::HardwareChange& change) {
+    if (change.kind.starts_with("max-")) {
+        return needs_restart("a maximum is fixed when the VM starts");
+    }
+    if (!goal.requested.contains({change.kind, change.device})) {
+        return needs_restart("this was changed earlier");
+    }
+    const site::DomainSize size = site::domain_size(goal.domain);
+    if (change.kind == "memory") {
+        return memory_command(live, size.memory_mib);
+    }
+    if (change.kind == "cpus") {
+        return cpus_command(live, size.cpus);
+    }
+    if (!change.from.empty() && !change.to.empty()) {
+        return source_command(live, change);
+    }
+    const bool adds = change.from.empty();
+    const site::Xml* device =
+        site::find_hardware(adds ? goal.domain : live, change.kind, change.device);
+    if (device == nullptr) {
+        return needs_restart("the device has disappeared");
+    }
+    if (const site::Xml* target = device->child("target");
+        target != nullptr && (target->get("bus") == "sata" || target->get("bus") == "ide")) {
+        return needs_restart("SATA and IDE drives cannot be hot-plugged");
+    }
+    return device_command(adds ? "attach-device" : "detach-device", live, *device);
+}
+
+Result<std::vector<PendingHardware>> hotplug(Environment& env, Session& host, grant::Client& grants,
+                                             const site::Topology& topology,
+                                             const HardwareGoal& goal) {
+    site::Xml live = TRY(live_domain(host, goal.domain));
+    const auto differences = [&] { return site::hardware_changes(topology, live, goal.domain); };
+    std::map<HardwareKey, std::string> reasons;
+    for (const site::HardwareChange& change : differences()) {
+        // If the guest has restarted and has the disk already, a new grant would lock it out.
+        if (std::ranges::count(differences(), change) == 0) {
+            continue;
+        }
+        std::string& reason = reasons[{change.kind, change.device}];
+        auto command = hotplug_command(goal, live, change);
+        if (!command) {
+            reason = command.error().message;
+            continue;
+        }
+        env.reporter.activity(host.name(), site::to_text(change));
+        if (change.kind == "disk" && change.from.empty()) {
+            command->input = TRY(with_disk_grant(env, grants, topology, live, command->input));
+        }
+        const Status done = host.execute(command->argv, command->input);
+        if (!done && done.error().kind != ErrorKind::internal) {
+            return fail(done.error()); // virsh has not answered, so the outcome is unknown
+        }
+        reason = done ? "the guest has not responded to the request" : done.error().message;
+        live = TRY(done && change.to.empty() ? domain_after_unplug(env, host, goal.domain, change)
+                                             : live_domain(host, goal.domain));
+    }
+    if (goal.requested.contains({"memory", ""})) {
+        TRY(adjust_balloon(host, live, site::domain_size(goal.domain).memory_mib));
+    }
+    std::vector<PendingHardware> pending;
+    for (const site::HardwareChange& change : differences()) {
+        pending.push_back({change, reasons[{change.kind, change.device}]});
+    }
+    return pending;
+}
+
+Status validate_domain(Session& host, site::Xml domain) {
+    remove_auth_elements(domain); // a later step may have yet to define the secret
+    return host.execute({"virsh", "domxml-to-native", "qemu-argv", "--xml", "/dev/stdin"},
+                        site::to_text(domain));
+}
+
+} // namespace twinsite::operations

@@ -1,0 +1,25 @@
+// ISO images. Every compute host gets a copy, so that a VM keeps its CD wherever it runs.
+#pragma once
+
+#include <twinsite/operations/plan.hpp>
+
+namespace twinsite::operations {
+
+struct IsoImage {
+    std::string source; ///< on this host
+    std::string path;   ///< of the copies; it depends on the content
+    std::string digest;
+    std::int64_t bytes = 0;
+};
+
+/// Error invalid_config: unreadable, truncated, or neither ISO 9660 nor UDF.
+Result<IsoImage> inspect_iso(Environment& env, const std::string& file);
+
+/// A step for each missing copy. Error conflict: a host lacks the space.
+Result<Plan> plan_iso_copies(Environment& env, const site::Topology& topology,
+                             const std::vector<IsoImage>& images);
+
+/// Deletes the copies that neither a domain XML nor the running domain LIVE refers to.
+Status remove_unused_isos(Environment& env, const site::Topology& topology, const site::Xml& live);
+
+} // namespace twinsite::operations
