@@ -1,6 +1,7 @@
 #include "lib/grant/codec.hpp"
 
 #include <twinsite/base/format_version.hpp>
+#include <twinsite/base/json_input.hpp>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -76,7 +77,7 @@ std::vector<Grant> grants_in(const Json& document) {
 template <typename T, typename Reader>
 Result<T> decode_document(std::string_view text, std::string_view name, const Reader& reader) {
     try {
-        const Json document = Json::parse(text);
+        const Json document = parse_json<Json>(text);
         TRY(check_json_version(document, name));
         return reader(document);
     } catch (const std::exception& error) {

@@ -1,6 +1,7 @@
 #include "lib/operations/provision/image.hpp"
 
 #include <twinsite/base/file.hpp>
+#include <twinsite/base/json_input.hpp>
 #include <twinsite/base/text.hpp>
 #include <twinsite/operations/disks/guests.hpp>
 #include <twinsite/operations/grants.hpp>
@@ -31,7 +32,7 @@ process::Command image_query(std::vector<std::string> verb, const std::string& p
 Result<Json> image_report(Environment& env, const process::Command& command,
                           Milliseconds timeout = image_query_timeout) {
     const auto output = TRY(env.commands.run(command, env.deadline(timeout)));
-    Json report = Json::parse(output.out, nullptr, false);
+    Json report = try_parse_json<Json>(output.out);
     // "check" prints its report and fails if it finds anything.
     if (!report.is_object()) {
         return fail(ErrorKind::invalid_config, one_line(trim(output.err), 600));
