@@ -51,6 +51,8 @@ constexpr auto help_entries = std::to_array<HelpEntry>({
      "db --site rz1 --memory 4G --cpus 2 --disk-size 20G \\\n"
      "        --bridge br0 --image debian.qcow2 --ssh-key id_ed25519.pub --yes"},
     {task_guests, "vm add", "web --config web.xml --lun red/web --yes"},
+    {task_guests, "vm set", "db --memory 8G --cpus 4 --add-disk 100G --yes"},
+    {task_guests, "vm set", "db --cdrom tools.iso --yes"},
     {task_guests, "vm fix", "web --yes"},
     {task_guests, "vm remove", "web --confirm web --yes"},
     {task_guests, "clone", "web web2 --to red/web2 --yes"},

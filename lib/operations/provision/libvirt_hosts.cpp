@@ -217,6 +217,37 @@ Result<DomainFile> generate_domain(Environment& env, const site::Topology& topol
     return DomainFile{file.text_of(domain), domain};
 }
 
+Status check_host_capabilities(Environment& env, const site::Topology& topology,
+                               const AddVmRequest& add, site::Xml domain) {
+    const bool uefi = add.firmware.starts_with("uefi");
+    if (!uefi && add.max_cpus == 0) {
+        return {};
+    }
+    std::vector<std::string> argv{"domcapabilities",
+                                  fmt::format("--virttype={}", domain.get("type"))};
+    if (const site::Xml& type = domain.ensure("os").ensure("type"); type.has("machine")) {
+        argv.push_back(fmt::format("--machine={}", type.get("machine")));
+    }
+    auto hosts = TRY(xml_from_compute_hosts(env, topology, argv));
+    for (auto& [host, offered] : hosts) {
+        const auto& firmwares = offered.ensure("os").ensure("enum").children;
+        if (uefi && std::ranges::count(firmwares, "efi", &site::Xml::text) == 0) {
+            return fail(
+                ErrorKind::conflict,
+                host + " has no UEFI firmware; install the package ovmf on every compute host");
+        }
+        // More would need an IOMMU with extended interrupt mode.
+        constexpr std::int64_t without_iommu = 255;
+        const auto most = parse_integer(offered.ensure("vcpu").get("max"), 1, without_iommu)
+                              .value_or(without_iommu);
+        if (add.max_cpus > most) {
+            return fail(ErrorKind::conflict,
+                        fmt::format("--max-cpus can be at most {} on {}", most, host));
+        }
+    }
+    return {};
+}
+
 Result<std::vector<site::Finding>> check_host_cpus(Environment& env, const site::Topology& topology,
                                                    const std::vector<site::VmDomain>& domains) {
     std::vector<site::Finding> findings;

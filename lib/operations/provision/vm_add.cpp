@@ -221,6 +221,7 @@ Result<Plan> plan(Environment& env, const AddVmRequest& request) {
     env.reporter.note(fmt::format("VM {}: site {}, {} MiB of memory, {} vCPU{}", vm.name, vm.home,
                                   vm.memory_mib, std::max<std::int64_t>(vm.cpus, 1),
                                   vm.cpus > 1 ? "s" : ""));
+    TRY(check_host_capabilities(env, topology, request, design->guest.domain));
     Plan result = TRY(plan_vm_storage(env, *design));
     if (const auto findings = check_host_cpus(env, topology, {design->guest})) {
         report_advice(env, *findings);

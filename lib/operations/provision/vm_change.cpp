@@ -147,9 +147,11 @@ public:
     }
 
 private:
+    static std::string choice_key(std::size_t number) { return fmt::format("hardware {}", number); }
+
     /// PROPOSAL, unless an unfinished run has chosen otherwise at this point.
     std::string choose(const std::string& proposal) {
-        const std::string key = fmt::format("hardware {}", change_.choices.size());
+        const std::string key = choice_key(change_.choices.size());
         const std::string earlier = env_.checkpoint.get(key);
         repeats_choice_ = !earlier.empty();
         return change_.choices[key] = repeats_choice_ ? earlier : proposal;
@@ -196,20 +198,19 @@ private:
         while (find_disk(change_.storage, additional_volume_name(lun, vm.name, number))) {
             ++number;
         }
-        std::string name = choose(additional_volume_name(lun, vm.name, number));
+        const std::string unused = additional_volume_name(lun, vm.name, number);
+        std::string name = choose(unused);
+        // A new volume is assigned in the same step, so this one was created by another command.
+        if (const auto taken = find_disk(change_.storage, name);
+            taken && !vm.uses(*taken->lun, *taken->volume)) {
+            name = change_.choices[choice_key(change_.choices.size() - 1)] = unused;
+        }
         const bool exists = find_disk(change_.storage, name).has_value();
         const Edit edit = TRY(adding_volume(change_.storage, {name, mib}));
         change_.add_volumes = in_sequence({change_.add_volumes, edit});
         change_.storage = TRY(or_bad_request(edit_topology(env_, change_.add_volumes))).topology;
         const NamedDisk disk = TRY(find_disk(change_.storage, name));
-        if (!exists) {
-            TRY(check_no_leftover_disks(env_, disk, "--add-disk"));
-        } else if (!vm.uses(*disk.lun, *disk.volume)) { // both are written in one step
-            return fail(ErrorKind::conflict,
-                        fmt::format("{} was created since this command was interrupted; use "
-                                    "\"twinsite volume add\" and --add-disk LUN/VOLUME",
-                                    name));
-        }
+        TRY(exists ? Status() : check_no_leftover_disks(env_, disk, "--add-disk"));
         change_.new_volumes.push_back(name);
         return name;
     }

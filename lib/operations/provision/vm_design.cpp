@@ -220,6 +220,11 @@ Result<site::Vm> topology_entry_for(const VmDesign& design, const AddVmRequest& 
         vm.shutdown_timeout = (*model)->shutdown_timeout;
         vm.start_timeout = (*model)->start_timeout;
         vm.stop_timeout = (*model)->stop_timeout;
+        vm.restart_on_failure = (*model)->restart_on_failure;
+        vm.restart_on_shutdown = (*model)->restart_on_shutdown;
+        if (vm.home == (*model)->home) {
+            vm.allowed_hosts = (*model)->allowed_hosts;
+        }
     }
     return vm;
 }

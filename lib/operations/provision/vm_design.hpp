@@ -52,6 +52,10 @@ Status check_no_leftover_disks(Environment& env, const NamedDisk& disk, std::str
 Result<DomainFile> generate_domain(Environment& env, const site::Topology& topology,
                                    const AddVmRequest& add);
 
+/// Error conflict: a compute host lacks the UEFI firmware or the number of CPUs that ADD asks for.
+Status check_host_capabilities(Environment& env, const site::Topology& topology,
+                               const AddVmRequest& add, site::Xml domain);
+
 /// The ISO 9660 image for cloud-init, which configures a guest once for each INSTANCE_ID.
 Result<std::string> make_seed_image(Environment& env, const CloudInitFiles& files,
                                     const std::string& host_name, const std::string& instance_id);

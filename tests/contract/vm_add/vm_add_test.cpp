@@ -73,6 +73,52 @@ TEST_F(VmCommands, a_generated_vm_starts_on_a_target_with_chap_and_an_acl) {
         twinsite check --live | grep vm-cpu-unavailable)sh");
 }
 
+TEST_F(VmCommands, a_vm_boots_its_installer_and_starts_with_changed_hardware) {
+    expect_success(R"sh(
+        start_libvirt
+        mkdir cd
+        # mov dx, 0x3f8; mov al, '@'; out dx, al; cli; hlt
+        printf '\272\370\003\260@\356\372\364' >cd/boot; truncate -s 2K cd/boot
+        xorriso -as mkisofs -quiet -b boot -no-emul-boot -o 'my "CD".iso' cd
+        head -c 9M /dev/urandom >cd/driver
+        xorriso -as mkisofs -quiet -o drivers.iso cd
+        head -c 1M drivers.iso >short.iso
+        new='--site rz1 --memory 16M --disk-size 64M --bridge none'
+        refuses 'not an ISO image' $new --cdrom image.raw
+        refuses truncated $new --cdrom short.iso
+        refuses 'at most 255' $new --max-cpus 9999
+        adds $new --cdrom 'my "CD".iso' --cdrom drivers.iso --max-cpus 2 --max-memory 1G
+        cmp drivers.iso /var/lib/libvirt/images/*-drivers.iso
+        xml=/nodes/rz2-b/twinsite/vm/db.xml
+        virt-xml-validate $xml
+        test -z "$(twinsite check | grep db.xml)"
+        sed 's#<console type=.pty./>#<serial type="file"><source path="/tmp/serial"/></serial>#' $xml >logged.xml
+        virsh create logged.xml
+        timeout 90 sh -c 'until grep -q @ serial; do sleep 0.2; done'
+        virsh destroy db
+
+        crm_attribute --type crm_config --name maintenance-mode --delete
+        twinsite vm set db --max-cpus 9999 --yes 2>&1 | grep 'libvirt does not accept'
+        twinsite vm set db --memory 24M --cpus 2 --eject sdb --add-nic br0 --yes
+        test "$(ls /var/lib/libvirt/images | cut -c 30-)" = my--CD-.iso
+        virt-xml-validate $xml
+        rm /var/lib/libvirt/images/*
+        sed '/<interface/,/<.interface/d' $xml >unplugged.xml
+        virsh create --paused unplugged.xml
+        virsh dominfo db | grep 'Max memory: *24576 KiB'
+        test $(virsh vcpucount db --live --active) = 2)sh");
+}
+
+TEST_F(VmCommands, each_further_disk_gets_a_volume) {
+    expect_success(R"sh(
+        adds --like rot --site rz1 --image image.raw --add-disk 8M --add-disk 9M --disk-bus scsi
+        for part in example:red/{2,3,4} 'dev=.sdc' virtio-scsi; do
+            grep "$part" /nodes/rz2-b/twinsite/vm/db.xml
+        done
+        test -e /nodes/rz2-a/vg0/red_db-3
+        cmp -n 32M image.raw volume)sh");
+}
+
 TEST_F(VmCommands, bad_input_is_refused_before_anything_is_written) {
     expect_success(R"sh(
         start_libvirt

@@ -12,8 +12,8 @@ add_custom_target(vm_test_guest DEPENDS ${counter})
 
 twinsite_test(vm LABEL host TIMEOUT 240
               SOURCES disks_test.cpp hosts.cpp linux_guest_test.cpp locks_test.cpp main.cpp migration_options_test.cpp
-                      hook_test.cpp migration_preflight_test.cpp migration_test.cpp states_test.cpp stop_test.cpp
-              LINK twinsite_log)
+                      hook_test.cpp hotplug_test.cpp migration_preflight_test.cpp migration_test.cpp states_test.cpp stop_test.cpp
+              LINK twinsite_log twinsite_test_environment)
 target_compile_definitions(
   test_host_vm PRIVATE TWINSITE_SOURCE_DIR="${PROJECT_SOURCE_DIR}"
                        TWINSITE_BUILD_DIR="${PROJECT_BINARY_DIR}" TWINSITE_TEST_GUEST="${counter}")
