@@ -127,6 +127,7 @@ struct AddVmRequest {
     std::vector<std::string> cdroms{};    ///< ISO images on this host; the first is the installer
     std::int64_t max_memory_mib = 0;
     std::int64_t max_cpus = 0;
+    std::function<Status(site::Xml&)> adjust_domain{}; ///< called after the above are applied
 };
 Result<Plan> plan(Environment& env, const AddVmRequest& request);
 

@@ -117,8 +117,8 @@ Result<Plan> plan_vm_storage(Environment& env, const VmDesign& design) {
     for (const DesignedDisk& each : design.disks) {
         if (each.volume != DesignedDisk::Volume::existing) {
             const NamedDisk disk = TRY(find_disk(design.storage.topology, each.name));
-            env.reporter.note(fmt::format("New volume {}: {} MiB{}", each.name,
-                                          disk.volume->size_mib, each.image ? "" : ", empty"));
+            env.reporter.note(
+                fmt::format("New volume {}: {} MiB", each.name, disk.volume->size_mib));
             exported.push_back(each.name);
         }
     }

@@ -189,8 +189,9 @@ Status design_vm_domain(Environment& env, VmDesign& design, const AddVmRequest& 
     if (domain.ensure("name").text.empty()) {
         domain.ensure("name").text = name;
     }
-    site::complete_identity(domain, system_random);
     TRY(design_vm_hardware(design, add, domain));
+    TRY(add.adjust_domain ? add.adjust_domain(domain) : Status());
+    site::complete_identity(domain, system_random);
     site::add_target_logins(domain, topology);
     site::apply_failover_settings(domain);
     if (!add.cloud_init.empty() || site::has_seed_image(domain, add.like)) {
