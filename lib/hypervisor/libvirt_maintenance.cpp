@@ -2,6 +2,7 @@
 #include "lib/hypervisor/resource_mark.hpp"
 
 #include <twinsite/base/handle.hpp>
+#include <twinsite/base/json_input.hpp>
 #include <twinsite/base/text.hpp>
 
 #include <fmt/format.h>
@@ -94,7 +95,7 @@ Result<Json> converse(virConnectPtr open, const DomainIdentity& identity, const 
     if (!answer) {
         return fail(last_error("guest agent"));
     }
-    const Json json = Json::parse(answer.get(), nullptr, false);
+    const Json json = try_parse_json<Json>(answer.get());
     if (!json.is_object() || !json.contains("return")) {
         return fail(ErrorKind::protocol,
                     fmt::format("guest agent: unexpected reply \"{}\"", printable(answer.get())));
