@@ -183,14 +183,13 @@ std::string still_running(const Removal& removal, const ClusterState& state) {
 }
 
 std::optional<Xml> after_maintenance(const Xml& cib) {
-    Xml ended = cib;
-    Xml* configuration = ended.child("configuration");
-    Xml* properties = configuration == nullptr ? nullptr : configuration->child("crm_config");
-    if (properties == nullptr) {
+    const Xml* configuration = cib.child("configuration");
+    if (configuration == nullptr || configuration->child("crm_config") == nullptr) {
         return {};
     }
+    Xml properties = *configuration->child("crm_config");
     bool on = false;
-    for (Xml& set : properties->children) {
+    for (Xml& set : properties.children) {
         for (Xml& pair : set.children) {
             if (pair.get("name") == "maintenance-mode") {
                 on = on || parse_boolean(pair.get("value")).value_or(false);
@@ -198,7 +197,12 @@ std::optional<Xml> after_maintenance(const Xml& cib) {
             }
         }
     }
-    return on ? std::optional(std::move(ended)) : std::nullopt;
+    if (!on) {
+        return {};
+    }
+    Xml ended = cib;
+    ended.ensure("configuration").ensure("crm_config") = std::move(properties);
+    return ended;
 }
 
 } // namespace twinsite::site
