@@ -4,7 +4,7 @@ twinsite_library(
   vm_agent
   SOURCES around_start.cpp checks.cpp context.cpp evidence.cpp grace_periods.cpp
           grants.cpp handover.cpp identification.cpp judge.cpp migrate.cpp migration_file.cpp newest_data.cpp
-          own_attributes.cpp resource_identity.cpp saving.cpp settings.cpp start.cpp stop.cpp
+          own_attributes.cpp resource_identity.cpp restart_policy.cpp saving.cpp settings.cpp start.cpp stop.cpp
           stop_ladder.cpp storage_watch.cpp vm_agent.cpp
   LINK twinsite_vm_description twinsite_grant twinsite_hypervisor twinsite_log twinsite_process twinsite_xml)
 twinsite_program(vm_agent_proper OUTPUT vm-agent DESTINATION ${CMAKE_INSTALL_LIBEXECDIR}/twinsite SOURCES main.cpp

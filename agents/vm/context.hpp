@@ -37,6 +37,7 @@ struct Adapters {
     std::filesystem::path note_folder;
     std::filesystem::path network_folder = "/sys/class/net";
     grant::Client* grants = nullptr; ///< null: the network
+    std::filesystem::path domain_log_directory = "/var/log/libvirt/qemu";
 };
 
 /// The adapters, what was asked for, and the notes that this host keeps of the resource.

@@ -225,6 +225,25 @@ void monitor_parameters(ParameterTable& table, Settings& settings) {
                .reloadable = true});
 }
 
+void restart_parameters(ParameterTable& table, Settings& settings) {
+    table.add(settings.restart_on_failure,
+              {.name = "restart_on_failure",
+               .type = Type::boolean,
+               .shortdesc = "Restart the guest after a failure",
+               .longdesc = "If false, the agent sets target-role to Stopped after the guest or its "
+                           "host has failed.",
+               .default_value = "true",
+               .reloadable = true});
+    table.add(settings.restart_on_shutdown,
+              {.name = "restart_on_shutdown",
+               .type = Type::boolean,
+               .shortdesc = "Restart the guest after it powers itself off",
+               .longdesc = "If false, the agent sets target-role to Stopped after the guest has "
+                           "powered itself off. This requires the qemu driver.",
+               .default_value = "true",
+               .reloadable = true});
+}
+
 void migration_route_parameters(ParameterTable& table, Settings& settings) {
     table.add(settings.migration.transport,
               {.name = "migration_transport",
@@ -363,6 +382,7 @@ void describe(ParameterTable& table, Settings& settings) {
     utilization_parameters(table, settings);
     grant_parameters(table, settings);
     stop_parameters(table, settings);
+    restart_parameters(table, settings);
     monitor_parameters(table, settings);
     migration_route_parameters(table, settings);
     migration_speed_parameters(table, settings);

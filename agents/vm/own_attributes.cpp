@@ -26,7 +26,8 @@ Status read_into(ocf::Request& request, process::CommandRunner& runner, const De
         for (const xml::Element& pair : set.children("nvpair")) {
             const std::string name = pair.attribute("name");
             if (name == newest_data_attribute || name == vm_attribute::start_refused ||
-                name == vm_attribute::required_disk || name == vm_attribute::block_copy) {
+                name == vm_attribute::required_disk || name == vm_attribute::block_copy ||
+                name == vm_attribute::active) {
                 request.environment["OCF_RESKEY_CRM_meta_" + name] = pair.attribute("value");
             }
         }
@@ -39,7 +40,8 @@ Status read_into(ocf::Request& request, process::CommandRunner& runner, const De
 Result<ocf::Request> with_own_attributes(ocf::Request request, process::CommandRunner& runner,
                                          Clock& clock) {
     const bool starts = request.action == "start";
-    if (!request.is_from_pacemaker() || !(starts || request.action.starts_with("migrate_"))) {
+    if (!request.is_from_pacemaker() ||
+        !(starts || request.action == "reload-agent" || request.action.starts_with("migrate_"))) {
         return request;
     }
     const Deadline deadline =

@@ -56,6 +56,8 @@ struct Settings {
     MigrationSettings migration;
     std::string grant_targets{};
     std::string grant_key_file{};
+    bool restart_on_failure = true;
+    bool restart_on_shutdown = true;
 };
 
 /// Error invalid_config. For a stop, what a stop does not need is replaced by its default instead.

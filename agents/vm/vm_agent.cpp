@@ -5,6 +5,7 @@
 #include "agents/vm/evidence.hpp"
 #include "agents/vm/grants.hpp"
 #include "agents/vm/identification.hpp"
+#include "agents/vm/restart_policy.hpp"
 #include "agents/vm/saving.hpp"
 #include "agents/vm/storage_watch.hpp"
 
@@ -123,13 +124,17 @@ ocf::Outcome VmAgent::reload_agent() {
 }
 
 ocf::ActionTable action_table(VmAgent& agent) {
-    return {{"start", [&agent] { return agent.start(); }},
-            {"stop", [&agent] { return agent.stop(); }},
-            {"monitor", [&agent] { return agent.monitor(); }},
-            {"migrate_to", [&agent] { return agent.migrate_to(); }},
-            {"migrate_from", [&agent] { return agent.migrate_from(); }},
-            {"validate-all", [&agent] { return agent.validate_all(); }},
-            {"reload-agent", [&agent] { return agent.reload_agent(); }}};
+    ocf::ActionTable table{{"start", [&agent] { return agent.start(); }},
+                           {"stop", [&agent] { return agent.stop(); }},
+                           {"monitor", [&agent] { return agent.monitor(); }},
+                           {"migrate_to", [&agent] { return agent.migrate_to(); }},
+                           {"migrate_from", [&agent] { return agent.migrate_from(); }},
+                           {"validate-all", [&agent] { return agent.validate_all(); }},
+                           {"reload-agent", [&agent] { return agent.reload_agent(); }}};
+    for (auto& [name, action] : table) {
+        action = [&agent, plain = action] { return with_restart_policy(agent.context(), plain); };
+    }
+    return table;
 }
 
 } // namespace twinsite::vm

@@ -18,6 +18,8 @@ public:
     ocf::Outcome validate_all();
     ocf::Outcome reload_agent();
 
+    [[nodiscard]] const Context& context() const { return context_; }
+
 private:
     Context context_;
 };
