@@ -74,6 +74,9 @@ struct BalanceLimits {
     std::map<std::string, std::string> moved{};
 };
 Balance balance_within(const Topology& topology, const Load& load, const BalanceLimits& limits);
+/// AFTER with a "host" for each VM that kept its home, but would otherwise get another preferred
+/// host than in BEFORE.
+Topology with_hosts_kept(const Topology& before, Topology after);
 /// TOPOLOGY with the MOVED VMs on those hosts, and all others where they were.
 Topology with_hosts(Topology topology, const std::map<std::string, std::string>& moved);
 

@@ -10,6 +10,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <nlohmann/json.hpp>
 
 namespace twinsite::operations {
 
@@ -51,6 +52,12 @@ Edit removing_nodes(const site::Topology& topology, const std::vector<std::strin
     for (const site::Vm& vm : topology.vms) {
         if (std::ranges::count(names, vm.host) > 0) {
             edits.push_back(removing({"vms", vm.name, "host"}));
+        }
+        auto allowed = vm.allowed_hosts;
+        if (std::erase_if(allowed, [&](const auto& host) {
+                return std::ranges::count(names, host) > 0;
+            }) > 0) {
+            edits.push_back(setting({"vms", vm.name, "allowed_hosts"}, Json(allowed).dump()));
         }
     }
     return in_sequence(std::move(edits));

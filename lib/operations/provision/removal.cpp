@@ -10,6 +10,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <nlohmann/json.hpp>
 
 namespace twinsite::operations {
 
@@ -97,6 +98,19 @@ Status detach_volume(Environment& env, site::Topology topology, const NamedDisk&
     return {};
 }
 
+/// A rule that would be left with one VM is removed too.
+Edit removing_vm(const site::Topology& topology, const std::string& name) {
+    std::vector<Edit> edits{removing({"vms", name})};
+    for (site::AntiAffinity rule : topology.anti_affinity) {
+        if (std::erase(rule.vms, name) > 0) {
+            edits.push_back(rule.vms.size() < 2 ? removing({"anti_affinity", rule.name})
+                                                : setting({"anti_affinity", rule.name, "vms"},
+                                                          Json(rule.vms).dump()));
+        }
+    }
+    return in_sequence(std::move(edits));
+}
+
 } // namespace
 
 Status check_confirmation(const std::vector<std::string>& names,
@@ -137,7 +151,7 @@ Result<Plan> plan(Environment& env, const RemoveVmRequest& request) {
     if (is_continued(env, !find_vm(topology, request.name))) {
         return finish_removal(env);
     }
-    return plan_removal(env, topology, removing({"vms", request.name}));
+    return plan_removal(env, topology, removing_vm(topology, request.name));
 }
 
 Result<Plan> plan(Environment& env, const RemoveLunRequest& request) {

@@ -163,7 +163,7 @@ bool WhatIfReport::survives() const {
         return vm.fate != site::VmFate::stops && vm.fate != site::VmFate::waits;
     };
     return std::ranges::all_of((after_go_live ? *after_go_live : outcome).vms, runs) &&
-           (!capacity || capacity->empty());
+           (!capacity || site::verdict_of(*capacity) == site::ClusterVerdict::ok);
 }
 
 Result<WhatIfReport> predict_failure(Environment& env, const WhatIfRequest& request) {
@@ -174,8 +174,12 @@ Result<WhatIfReport> predict_failure(Environment& env, const WhatIfRequest& requ
     }
     auto failure = TRY(or_bad_request(site::parse_failure(report.topology, request.fail)));
     report.partition = failure.link;
+    report.failed_nodes = scheduler_event(report.topology, failure).failed_nodes;
     report.outcome = site::what_if(report.topology, failure);
-    if (report.outcome.needs_go_live && !failure.sites.empty()) {
+    if (report.outcome.needs_go_live && (!failure.sites.empty() || !failure.pdus.empty())) {
+        if (!failure.pdus.empty()) {
+            failure.confirmed_nodes = failure.unpowered;
+        }
         failure.confirmed_dead = failure.sites;
         report.after_go_live = site::what_if(report.topology, failure);
     }
@@ -188,6 +192,7 @@ Result<WhatIfReport> predict_failure(Environment& env, const WhatIfRequest& requ
 Json to_json(const WhatIfReport& report) {
     const site::Times times = site::times(report.topology);
     Json json = predicted_json(report.outcome);
+    json["failed_nodes"] = report.failed_nodes;
     json["times"] = times_json(times);
     if (report.partition && times.ended_ms() > 0) {
         json["ended_itself_after_seconds"] = times.watchdog_timeout_seconds();
@@ -209,25 +214,33 @@ Result<LiveWhatIfReport> simulate_failure(Environment& env, const WhatIfRequest&
             "--add-vm cannot be used with --live, because the cluster does not have that VM");
     }
     const auto failure = TRY(or_bad_request(site::parse_failure(topology, request.fail)));
-    if (!failure.unpowered.empty()) {
-        return bad_request("power:NAME cannot be used with --live: Pacemaker's scheduler assumes "
+    if (!failure.unpowered.empty() || !failure.pdus.empty()) {
+        return bad_request(std::string(failure.pdus.empty() ? "power" : "pdu") +
+                           ":NAME cannot be used with --live: Pacemaker's scheduler assumes "
                            "that fencing always succeeds; try it without --live");
     }
     auto live = TRY(read_cluster(env));
     const cluster::Event event = scheduler_event(topology, failure);
     cluster::happen(live.cib, event);
-    const auto movements = TRY(env.cluster.simulate(live.cib));
     const auto dead = nodes_dead_after(topology, event);
+    const auto movements = site::with_restart_policies(topology, live.state,
+                                                       TRY(env.cluster.simulate(live.cib)), dead);
     return LiveWhatIfReport{.seen_from = failure.link ? topology.sites.front() : "",
                             .movements = movements,
                             .vms_down = site::vms_down(topology, live.state, movements, dead),
                             .vms_waiting = site::vms_waiting(topology, live.state, movements, dead),
                             .quorum_lost = event.quorum_lost,
-                            .needs_go_live = site::what_if(topology, failure).needs_go_live};
+                            .needs_go_live = site::what_if(topology, failure).needs_go_live,
+                            .failed_nodes = event.failed_nodes,
+                            .outcome = site::outcome_of(topology, live.state, movements, dead)};
 }
 
 Json to_json(const LiveWhatIfReport& report) {
+    const Json fates = predicted_json(report.outcome);
     return {{"movements", to_json(report.movements)},
+            {"failed_nodes", report.failed_nodes},
+            {"luns", fates.at("luns")},
+            {"vms", fates.at("vms")},
             {"vms_down", report.vms_down},
             {"vms_waiting", report.vms_waiting},
             {"quorum_lost", report.quorum_lost},

@@ -46,6 +46,7 @@ public:
     [[nodiscard]] bool is_as_good_as(const FailoverSafety& before) const {
         const auto no_worse = [](const LossReport& now, const LossReport& then) {
             return now.verdict <= then.verdict &&
+                   now.excluded_vms.size() <= then.excluded_vms.size() &&
                    (now.verdict != LossVerdict::does_not_fit ||
                     now.displaced_mib - now.free_mib <= then.displaced_mib - then.free_mib);
         };
@@ -67,7 +68,7 @@ void pin_displaced(Topology& topology, const std::vector<std::string>& wanted) {
         std::set<std::string_view> unsettled;
         for (std::size_t i = 0; i < wanted.size(); ++i) {
             Vm& vm = topology.vms[i];
-            if (vm.host.empty() && preferred[i] != wanted[i]) {
+            if (vm.host.empty() && !wanted[i].empty() && preferred[i] != wanted[i]) {
                 vm.host = wanted[i];
                 unsettled.insert(vm.home);
             }
@@ -86,13 +87,14 @@ void pin_displaced(Topology& topology, const std::vector<std::string>& wanted) {
 
 class BalancePlanner {
 public:
-    BalancePlanner(const Topology& topology, const Load& load, std::size_t most)
+    BalancePlanner(const Topology& topology, const Load& load, const BalanceLimits& limits)
         : topology_(topology)
-        , groups_(storage_groups(topology))
+        , limits_(limits)
+        , groups_(limits.within_site ? std::vector<StorageGroup>() : storage_groups(topology))
         , safety_(topology)
         , start_(topology, load)
         , model_(start_)
-        , most_(most) {}
+        , most_(limits.max_moves.value_or(std::numeric_limits<std::size_t>::max())) {}
 
     /// Hosts come first: a migration within a site disturbs less than the move of a LUN.
     Balance plan() {
@@ -129,7 +131,8 @@ private:
     [[nodiscard]] BalanceSteps host_steps(LoadModel model, std::size_t most) const {
         std::vector<std::vector<std::size_t>> movable(topology_.nodes.size());
         for (std::size_t vm = 0; vm < topology_.vms.size(); ++vm) {
-            if (model.host_of(vm) != LoadModel::nowhere) {
+            if (model.host_of(vm) != LoadModel::nowhere &&
+                !limits_.moved.contains(topology_.vms[vm].name)) {
                 movable[model.host_of(vm)].push_back(vm);
             }
         }
@@ -336,6 +339,7 @@ private:
     }
 
     const Topology& topology_;
+    const BalanceLimits& limits_;
     std::vector<StorageGroup> groups_;
     FailoverSafety safety_;
     LoadModel start_;
@@ -357,11 +361,49 @@ double imbalance(const Topology& topology, const Load& load) {
 }
 
 Balance balance(const Topology& topology, const Load& load, std::size_t most) {
-    return BalancePlanner(topology, load, most).plan();
+    return balance_within(topology, load, {.max_moves = most});
 }
 
 Balance balance(const Topology& topology, const Load& load) {
-    return balance(topology, load, std::numeric_limits<std::size_t>::max());
+    return balance_within(topology, load, {});
+}
+
+Balance balance_within(const Topology& topology, const Load& load, const BalanceLimits& limits) {
+    return BalancePlanner(with_hosts(topology, limits.moved), load, limits).plan();
+}
+
+Topology with_hosts_kept(const Topology& before, Topology after) {
+    const auto hosts = preferred_hosts(before);
+    std::unordered_map<std::string_view, const Node*> former;
+    for (std::size_t i = 0; i < hosts.size(); ++i) {
+        former.emplace(before.vms[i].name, after.node(hosts[i]));
+    }
+    const Reach reach(after);
+    std::vector<std::string> wanted(after.vms.size());
+    for (std::size_t i = 0; i < wanted.size(); ++i) {
+        const Vm& vm = after.vms[i];
+        const Node* host = former[vm.name];
+        if (host != nullptr && host->compute && host->site == vm.home &&
+            reach.reaches(host->name, vm)) {
+            wanted[i] = host->name;
+        }
+    }
+    pin_displaced(after, wanted);
+    return after;
+}
+
+Topology with_hosts(Topology topology, const std::map<std::string, std::string>& moved) {
+    if (moved.empty()) {
+        return topology;
+    }
+    auto hosts = preferred_hosts(topology);
+    for (std::size_t i = 0; i < hosts.size(); ++i) {
+        if (const auto found = moved.find(topology.vms[i].name); found != moved.end()) {
+            topology.vms[i].host = hosts[i] = found->second;
+        }
+    }
+    pin_displaced(topology, hosts);
+    return topology;
 }
 
 } // namespace twinsite::site

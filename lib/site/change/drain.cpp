@@ -1,4 +1,5 @@
 #include "lib/site/change/ownership.hpp"
+#include "lib/site/model/quoting.hpp"
 #include "lib/site/model/scores.hpp"
 
 #include <twinsite/base/copy_scores.hpp>
@@ -93,15 +94,6 @@ Xml* entry_of(Xml& cib, const std::string& name) {
         }
     }
     return nullptr;
-}
-
-/// A regular expression for these ids, whose only special character is the dot.
-std::string alternatives(const std::vector<std::string>& ids) {
-    std::string all;
-    for (const char letter : join(ids, "|")) {
-        all += letter == '.' ? "[.]" : std::string(1, letter);
-    }
-    return all;
 }
 
 /// By patterns, so that resources can come and go meanwhile. Fence devices stay: a node cannot use

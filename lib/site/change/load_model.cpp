@@ -97,11 +97,19 @@ void LoadModel::add_vms(const Load& load) {
         vms_[i] = {.needs = {used == load.vms.end() ? 0 : used->second.cpus.mean(),
                              static_cast<double>(vm.memory_mib)},
                    .host = host == nodes.end() ? nowhere : host->second,
-                   .site = site_index(vm.home),
-                   .local = reach_.is_local(vm)};
+                   .site = site_index(vm.home)};
         count(vms_[i], 1);
     }
     const auto names = indices_by_name(topology_->vms);
+    for (const AntiAffinity& rule : topology_->anti_affinity) {
+        for (const std::string& vm : rule.vms) {
+            for (const std::string& other : rule.vms) {
+                if (vm != other) {
+                    vms_[names.at(vm)].apart.emplace_back(names.at(other), rule.by_site);
+                }
+            }
+        }
+    }
     for (const auto& [pair, rate] : load.traffic) {
         const auto a = names.find(pair.first);
         const auto b = names.find(pair.second);
@@ -153,9 +161,14 @@ std::vector<HostLoad> LoadModel::host_loads() const {
 
 bool LoadModel::accepts(std::size_t host, std::size_t vm) const {
     const Node& node = topology_->nodes[host];
+    const auto meets = [&](const std::pair<std::size_t, bool>& rule) {
+        const Guest& other = vms_[rule.first];
+        return rule.second ? other.site == hosts_[host].site : other.host == host;
+    };
     return (node.memory_mib == 0 ||
             hosts_[host].used[1] + vms_[vm].needs[1] <= hosts_[host].offered[1]) &&
-           (!vms_[vm].local || reach_.reaches(node.name, topology_->vms[vm]));
+           reach_.reaches(node.name, topology_->vms[vm]) &&
+           std::ranges::none_of(vms_[vm].apart, meets);
 }
 
 BalanceGain LoadModel::host_gain(std::size_t vm, std::size_t to) const {

@@ -50,7 +50,7 @@ public:
         return sites_[site].hosts;
     }
 
-    /// Whether HOST has the memory for VM and reaches its disks.
+    /// Whether HOST has the memory for VM, reaches its disks, and breaks no placement rule.
     [[nodiscard]] bool accepts(std::size_t host, std::size_t vm) const;
     /// Counts the two hosts only. VM must have a host.
     [[nodiscard]] BalanceGain host_gain(std::size_t vm, std::size_t to) const;
@@ -78,8 +78,8 @@ private:
         Amounts needs{};
         std::size_t host = nowhere;
         std::size_t site = 0;
-        bool local = false;                                    ///< on a converged LUN
         std::vector<std::pair<std::size_t, double>> traffic{}; ///< peer, and its cost across sites
+        std::vector<std::pair<std::size_t, bool>> apart{};     ///< other VM, and whether by site
     };
     struct Storage {
         std::size_t site = 0;

@@ -77,6 +77,7 @@ std::set<std::pair<std::string, std::string>> planned_effects(const SiteMap& map
         if (reduced_sites.contains(vm.vm->home) && !failing_sites.contains(vm.vm->home)) {
             effects.emplace("vm-away-from-home", vm_id(vm.vm->name));
             effects.emplace("vm-and-lun-apart", vm_id(vm.vm->name));
+            effects.emplace("placement-rule-violated", vm_id(vm.vm->name));
         }
     }
     return effects;

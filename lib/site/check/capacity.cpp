@@ -87,11 +87,18 @@ void check_homes(const Topology& topology, std::vector<Finding>& findings) {
             }
         }
         if (!strays.empty()) {
+            const Separation separation(topology);
+            const bool ruled = std::ranges::any_of(strays, [&](std::size_t at) {
+                return !topology.vms[at].allowed_hosts.empty() ||
+                       separation.has_strict_partner(topology.vms[at]);
+            });
             findings.push_back(
                 {"home-does-not-fit", Severity::error, fmt::format("/sites/{}", site),
                  fmt::format(
                      "the VMs of {} do not all fit on its hosts even when nothing fails: {}; {}",
-                     site, told(topology, strays, hosts), proof(demand_of(topology, site))),
+                     site, told(topology, strays, hosts),
+                     ruled ? "placement rules limit the choice of hosts"
+                           : proof(demand_of(topology, site))),
                  fmt::format("Add memory or a host in {}, move VMs to the other site, or set their "
                              "\"host\".",
                              site)});
@@ -110,9 +117,24 @@ std::string proof(const LossReport& loss) {
                              loss.displaced_mib, loss.free_mib);
 }
 
+void check_exclusions(const LossReport& loss, std::vector<Finding>& findings) {
+    if (!loss.excluded_vms.empty()) {
+        findings.push_back({"rule-prevents-failover", Severity::notice,
+                            fmt::format("/{}/{}", loss.is_site ? "sites" : "nodes", loss.name),
+                            fmt::format("if {} fails, placement rules leave no host for {}",
+                                        loss.name, join(loss.excluded_vms, ", ")),
+                            "If that is not intended, extend \"allowed_hosts\" or remove "
+                            "\"strict\"; see \"twinsite whatif\"."});
+    }
+}
+
 void check_losses(const Topology& topology, const NormalLoad& load,
                   std::vector<Finding>& findings) {
     for (const LossReport& loss : load.all_losses()) {
+        check_exclusions(loss, findings);
+        if (!load.known()) {
+            continue;
+        }
         const Node* node = topology.node(loss.name);
         if (loss.is_site && loss.verdict == LossVerdict::does_not_fit) {
             findings.push_back(
@@ -130,9 +152,12 @@ void check_losses(const Topology& topology, const NormalLoad& load,
                    load.hosts_in(node->site) > 1) {
             findings.push_back(
                 {"host-loss-leaves-site", Severity::warning, fmt::format("/nodes/{}", loss.name),
-                 fmt::format("if {} fails, some of its VMs must leave {}, away from their LUNs ({} "
-                             "MiB displaced, {} MiB free there)",
-                             loss.name, node->site, loss.displaced_mib, loss.free_mib),
+                 fmt::format(
+                     "if {} fails, some of its VMs must leave {}, away from their LUNs ({})",
+                     loss.name, node->site,
+                     loss.reason.empty() ? fmt::format("{} MiB displaced, {} MiB free there",
+                                                       loss.displaced_mib, loss.free_mib)
+                                         : loss.reason),
                  fmt::format("Add memory or a host in {}.", node->site)});
         }
     }
@@ -147,7 +172,7 @@ void check_largest(const Topology& topology, const NormalLoad& load,
         std::string host;
         for (std::size_t i = 0; i < topology.vms.size(); ++i) {
             const Vm& vm = topology.vms[i];
-            if (vm.home == site && !reach.is_local(vm) &&
+            if (vm.home == site && vm.restart_on_failure && !reach.is_local(vm) &&
                 (largest == nullptr || vm.memory_mib > largest->memory_mib)) {
                 largest = &vm;
                 host = load.host_of()[i];
@@ -189,7 +214,7 @@ void check_cpus(const Topology& topology, const std::string& site, std::vector<F
     for (const Vm& vm : topology.vms) {
         const std::int64_t cpus = std::max<std::int64_t>(vm.cpus, 1);
         own += vm.home == site ? cpus : 0;
-        all += cpus;
+        all += vm.home == site || vm.restart_on_failure ? cpus : 0;
     }
     const auto tell = [&](std::string_view when, std::int64_t needed, std::int64_t room) {
         findings.push_back(
@@ -219,8 +244,8 @@ std::vector<Finding> check_capacity(const Topology& topology) {
         }
     }
     const NormalLoad load(topology);
+    check_losses(topology, load, findings);
     if (load.known()) {
-        check_losses(topology, load, findings);
         check_largest(topology, load, findings);
     }
     return findings;

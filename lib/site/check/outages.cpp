@@ -280,10 +280,16 @@ private:
             keeps_to_lun(topology_.policy) && !reach_.is_local(vm) && lun != luns_.end();
         const std::string site = bound ? lun->second->site : "";
         bool has_host = false;
+        Separation separation(topology_);
+        if (separation.has_strict_partner(vm)) {
+            for (const VmEntry& other : map_.vms) {
+                separation.assign(other.node, *other.vm);
+            }
+        }
         for (const NodeEntry& host : map_.nodes) {
             const Node& node = *host.node;
             if (!node.compute || host.state != "online" || (bound && node.site != site) ||
-                !reach_.reaches(node.name, vm)) {
+                !reach_.reaches(node.name, vm) || separation.forbids(node.name, vm)) {
                 continue;
             }
             if (node.memory_mib == 0 || node.usable_mib() - host.used_mib >= vm.memory_mib) {
@@ -292,7 +298,10 @@ private:
             has_host = true;
         }
         return OutageCause{
-            fmt::format("no host {}{}", bound ? fmt::format("in {}, its LUN's site, ", site) : "",
+            fmt::format("no host {}{}{}", bound ? fmt::format("in {}, its LUN's site, ", site) : "",
+                        reach_.is_restricted(vm) || separation.has_strict_partner(vm)
+                            ? "that its placement rules allow "
+                            : "",
                         has_host ? fmt::format("has {} MiB free", vm.memory_mib) : "is available"),
             "Bring a host online, or stop a less important VM."};
     }

@@ -5,6 +5,7 @@
 #include <twinsite/base/text.hpp>
 #include <twinsite/site/check.hpp>
 #include <twinsite/site/finding.hpp>
+#include <twinsite/site/placement_rules.hpp>
 #include <twinsite/site/topology.hpp>
 
 #include <arpa/inet.h>
@@ -354,8 +355,9 @@ std::vector<Finding> check_placement(const Topology& topology) {
 
 std::vector<Finding> check(const Topology& topology) {
     std::vector<Finding> findings = check_identities(topology);
-    for (auto part : {check_values(topology), check_placement(topology), check_votes(topology),
-                      check_capacity(topology), check_grants(topology)}) {
+    for (auto part :
+         {check_values(topology), check_placement(topology), check_votes(topology),
+          check_placement_rules(topology), check_capacity(topology), check_grants(topology)}) {
         findings.insert(findings.end(), part.begin(), part.end());
     }
     sort_findings(findings);

@@ -4,6 +4,8 @@
 #include <twinsite/site/check.hpp>
 #include <twinsite/site/ids.hpp>
 #include <twinsite/site/marks.hpp>
+#include <twinsite/site/placement_rules.hpp>
+#include <twinsite/site/power.hpp>
 #include <twinsite/site/site_map.hpp>
 
 #include <fmt/chrono.h>
@@ -22,6 +24,13 @@ void check_nodes(const Topology& topology, const ClusterState& state,
         const NodeState* live = state.node(node.name);
         if (live == nullptr) {
             continue;
+        }
+        if (live->attributes.contains(shutdown_attribute)) {
+            findings.push_back({"node-shut-down", Severity::warning, node.name,
+                                fmt::format("{} was shut down by twinsite, and does not start the "
+                                            "cluster services at boot",
+                                            node.name),
+                                "Power it on and run \"twinsite startup all --yes\"."});
         }
         const auto site = live->attributes.find(std::string(site_attribute));
         if (site == live->attributes.end() || site->second != node.site) {
@@ -208,6 +217,7 @@ std::vector<Finding> check_state(const Topology& topology, const ClusterState& s
                  "Check the hosts in the LUN's site for capacity, failures and standby."});
         }
     }
+    std::ranges::move(check_placement_rules(topology, state), std::back_inserter(findings));
     return findings;
 }
 

@@ -211,7 +211,7 @@ void read_constraints(Working& work) {
     for (const Xml& constraint : work.section("constraints").children) {
         if (constraint.get("id").starts_with(health_prefix)) {
             work.topology.policy.drain_unhealthy = true; // they say nothing of homes
-        } else {
+        } else if (!is_placement_rule(constraint.get("id"))) {
             reader.read(constraint);
         }
     }

@@ -48,7 +48,7 @@ public:
         vms_by_their_luns([](std::size_t /*vm*/) { return true; });
         by_where_they_run();
         report_unknown();
-        forget_default_hosts();
+        forget_default_hosts(work_);
     }
 
 private:
@@ -350,22 +350,6 @@ private:
                 work_.not_known(fmt::format("/vms/{}/home", vm.name), "no constraint specifies it",
                                 std::string(write_home));
             }
-        }
-    }
-
-    /// Hosts that twinsite would choose by itself need not be stated.
-    void forget_default_hosts() {
-        Topology without = work_.topology;
-        for (Vm& vm : without.vms) {
-            vm.host = "";
-        }
-        const auto hosts = preferred_hosts(without);
-        bool same = true;
-        for (std::size_t i = 0; i < hosts.size(); ++i) {
-            same = same && work_.topology.vms[i].host == hosts[i];
-        }
-        if (same) {
-            work_.topology = std::move(without);
         }
     }
 };

@@ -181,6 +181,7 @@ Result<Imported> import_cib(const Xml& cib, const ImportSources& given) {
     importing::read_constraints(work);
     importing::import_luns(work);
     importing::import_vms(work);
+    importing::import_placement_rules(work);
     importing::sort_preferences(work);
     importing::import_homes(work);
     importing::import_power(work);

@@ -151,6 +151,8 @@ private:
         import_times(work_, item, vm);
         vm.monitor_scripts = split(item.take("monitor_scripts"));
         vm.guest_check = split(item.take("guest_check"));
+        vm.restart_on_failure = parse_boolean(item.take("restart_on_failure")).value_or(true);
+        vm.restart_on_shutdown = parse_boolean(item.take("restart_on_shutdown")).value_or(true);
         if (item.parameter("hypervisor") == "qemu:///system") {
             static_cast<void>(item.take("hypervisor"));
         }

@@ -110,6 +110,7 @@ Status read_drbd_files(Working& work);
 void read_constraints(Working& work); ///< fills preferences and bonds
 void import_luns(Working& work);
 void import_vms(Working& work);
+void import_placement_rules(Working& work);
 void sort_preferences(Working& work); ///< by LUN and by VM
 void import_homes(Working& work);     ///< of LUNs and VMs, and hosts
 void import_power(Working& work);
@@ -117,6 +118,11 @@ void import_fencing_levels(Working& work);
 void import_policy(Working& work);
 void compare_properties(Working& work); ///< what apply will change in the cluster's options
 void report_leftovers(Working& work);   ///< whatever nobody placed
+
+/// Whether twinsite rendered the constraint ID for a placement rule.
+bool is_placement_rule(std::string_view id);
+/// Hosts that twinsite would choose by itself need not be stated.
+void forget_default_hosts(Working& work);
 
 /// The constraint that keeps DEVICE from the node that it switches is implied, and so placed.
 void ban_from_victim(Working& work, const Item& device, const std::string& victim);

@@ -6,6 +6,7 @@
 #include <map>
 #include <numeric>
 #include <set>
+#include <tuple>
 
 namespace twinsite::site {
 
@@ -22,28 +23,35 @@ struct Spread {
     std::set<std::string_view> overfilled; ///< sites
 };
 
-/// Of the HOSTS that reach VM's disks: the most memory left, then the fewest VMs. Null without one.
-Host* best_host(const std::vector<Host*>& hosts, const Reach& reach, const Vm& vm) {
+/// Of the HOSTS that can run VM: the fewest anti-affinity partners, then the most memory left, then
+/// the fewest VMs. Null without one.
+Host* best_host(const std::vector<Host*>& hosts, const Reach& reach, const Separation& separation,
+                const Vm& vm) {
+    const bool has_partners = !separation.partners(vm).empty();
+    const auto cost = [&](const Host* host) {
+        return std::tuple(has_partners ? separation.clashes(host->node->name, vm) : 0,
+                          -host->left_mib, host->vms);
+    };
     Host* best = nullptr;
     for (Host* host : hosts) {
-        const bool better = best == nullptr || host->left_mib > best->left_mib ||
-                            (host->left_mib == best->left_mib && host->vms < best->vms);
-        if (better && reach.reaches(host->node->name, vm)) {
+        if ((best == nullptr || cost(host) < cost(best)) && reach.reaches(host->node->name, vm)) {
             best = host;
         }
     }
     return best;
 }
 
-/// Each VM of ORDER to the host of its home with the most memory left.
-Spread spread_in(const Topology& topology, const std::vector<std::size_t>& order) {
+/// Each VM of ORDER to the best host of its home.
+Spread spread_greedily(const Topology& topology, const std::vector<std::size_t>& order) {
+    Separation separation(topology);
     std::vector<Host> hosts;
     for (const Node& node : topology.nodes) {
         if (node.compute) {
             hosts.push_back({&node, node.usable_mib()});
         }
     }
-    const auto place = [](Host& host, const Vm& vm) {
+    const auto place = [&](Host& host, const Vm& vm) {
+        separation.assign(host.node->name, vm);
         host.left_mib -= vm.memory_mib;
         ++host.vms;
     };
@@ -70,7 +78,7 @@ Spread spread_in(const Topology& topology, const std::vector<std::size_t>& order
             spread.chosen[at] = vm.host;
             continue;
         }
-        if (Host* best = best_host(hosts_of_site[vm.home], reach, vm)) {
+        if (Host* best = best_host(hosts_of_site[vm.home], reach, separation, vm)) {
             place(*best, vm);
             spread.chosen[at] = best->node->name;
         }
@@ -81,6 +89,27 @@ Spread spread_in(const Topology& topology, const std::vector<std::size_t>& order
         }
     }
     return spread;
+}
+
+/// An early choice can leave a later VM no host without a partner. A search then places the VMs
+/// that have partners, and the others are spread around them.
+Spread spread_in(const Topology& topology, const std::vector<std::size_t>& order) {
+    Spread spread = spread_greedily(topology, order);
+    if (topology.anti_affinity.empty()) {
+        return spread;
+    }
+    const auto hosts = separated_hosts(topology, spread.chosen);
+    if (hosts == spread.chosen) {
+        return spread;
+    }
+    const Separation separation(topology);
+    Topology fixed = topology;
+    for (std::size_t i = 0; i < hosts.size(); ++i) {
+        if (!separation.partners(topology.vms[i]).empty()) {
+            fixed.vms[i].host = hosts[i];
+        }
+    }
+    return spread_greedily(fixed, order);
 }
 
 /// Puts VMs whose hosts are gone on the hosts that are left, beside those that run there.
@@ -114,7 +143,13 @@ private:
 
 } // namespace
 
-Reach::Reach(const Topology& topology) {
+Reach::Reach(const Topology& topology)
+    : topology_(&topology) {
+    for (const AntiAffinity& rule : topology.anti_affinity) {
+        if (rule.by_site && rule.strict && rule.vms.size() > 1) {
+            confined_.insert(rule.vms.begin(), rule.vms.end());
+        }
+    }
     for (const Lun& lun : topology.luns) {
         if (lun.converged()) {
             converged_.emplace(lun.name, &lun);
@@ -127,7 +162,19 @@ bool Reach::is_local(const Vm& vm) const {
                        [this](const std::string& lun) { return is_converged(lun); });
 }
 
+bool Reach::permits(std::string_view node, const Vm& vm) const {
+    if (!is_restricted(vm)) {
+        return true;
+    }
+    const Node* host = topology_->node(node);
+    return host != nullptr && (host->site == vm.home || !confined_.contains(vm.name)) &&
+           (vm.allowed_hosts.empty() || std::ranges::count(vm.allowed_hosts, node) > 0);
+}
+
 bool Reach::reaches(std::string_view node, const Vm& vm) const {
+    if (!permits(node, vm)) {
+        return false;
+    }
     if (converged_.empty()) { // asked for every pair of VM and host
         return true;
     }
@@ -137,7 +184,8 @@ bool Reach::reaches(std::string_view node, const Vm& vm) const {
     });
 }
 
-HostMemory::HostMemory(const Topology& topology, const Allowed& holds) {
+HostMemory::HostMemory(const Topology& topology, const Allowed& holds)
+    : separation_(topology) {
     for (const Node& node : topology.nodes) {
         if (node.compute && holds(node)) {
             index_.emplace(node.name, hosts_.size());
@@ -148,23 +196,29 @@ HostMemory::HostMemory(const Topology& topology, const Allowed& holds) {
 
 bool HostMemory::fits(std::string_view host, const Vm& vm) const {
     const auto found = index_.find(host);
-    return found != index_.end() && fits(hosts_[found->second], vm);
+    return found != index_.end() && fits(hosts_[found->second], vm) &&
+           !separation_.forbids(host, vm);
 }
 
 void HostMemory::take(std::string_view host, const Vm& vm) {
     if (const auto found = index_.find(host); found != index_.end()) {
         hosts_[found->second].left_mib -= vm.memory_mib;
         ++hosts_[found->second].vms;
+        separation_.assign(host, vm);
     }
 }
 
 std::string HostMemory::roomiest(std::string_view site, const Vm& vm,
                                  const Allowed& allowed) const {
+    const bool has_partners = !separation_.partners(vm).empty();
+    const auto cost = [&](const Entry& entry) {
+        return std::tuple(has_partners ? separation_.clashes(entry.node->name, vm) : 0,
+                          -entry.left_mib, entry.vms);
+    };
     const Entry* best = nullptr;
     for (const Entry& entry : hosts_) {
-        const bool better = best == nullptr || entry.left_mib > best->left_mib ||
-                            (entry.left_mib == best->left_mib && entry.vms < best->vms);
-        if (better && entry.node->site == site && fits(entry, vm) && allowed(*entry.node)) {
+        if ((best == nullptr || cost(entry) < cost(*best)) && entry.node->site == site &&
+            fits(entry, vm) && allowed(*entry.node) && !separation_.forbids(entry.node->name, vm)) {
             best = &entry;
         }
     }
@@ -197,8 +251,11 @@ std::vector<std::string> preferred_hosts(const Topology& topology) {
     if (spread.overfilled.empty()) {
         return std::move(spread.chosen);
     }
-    std::stable_sort(order.begin(), order.end(), [&](std::size_t a, std::size_t b) {
-        return topology.vms[a].memory_mib > topology.vms[b].memory_mib;
+    const Separation separation(topology);
+    std::ranges::stable_sort(order, std::greater<>(), [&](std::size_t at) {
+        const Vm& vm = topology.vms[at];
+        return std::tuple(!vm.allowed_hosts.empty(), !separation.partners(vm).empty(),
+                          vm.memory_mib);
     });
     Spread largest_first = spread_in(topology, order);
     for (const std::size_t at : order) {

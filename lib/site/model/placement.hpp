@@ -1,6 +1,8 @@
 // Which hosts a VM can run on, and which of them it gets.
 #pragma once
 
+#include "lib/site/model/separation.hpp"
+
 #include <twinsite/site/topology.hpp>
 
 #include <cstdint>
@@ -8,11 +10,12 @@
 #include <string>
 #include <string_view>
 #include <unordered_map>
+#include <unordered_set>
 #include <vector>
 
 namespace twinsite::site {
 
-// Which hosts can open the disks of a VM.
+// Which hosts may run a VM and can open its disks.
 
 /// A LUN behind iSCSI is reached from everywhere, a converged one on the nodes that hold its
 /// copies.
@@ -22,10 +25,19 @@ public:
     [[nodiscard]] bool is_converged(std::string_view lun) const { return converged_.contains(lun); }
     /// Whether the VM uses the mirror's device of its own host.
     [[nodiscard]] bool is_local(const Vm& vm) const;
+    /// Whether "allowed_hosts" or a strict site rule excludes some hosts.
+    [[nodiscard]] bool is_restricted(const Vm& vm) const {
+        return !vm.allowed_hosts.empty() || (!confined_.empty() && confined_.contains(vm.name));
+    }
+    /// By those rules alone.
+    [[nodiscard]] bool permits(std::string_view node, const Vm& vm) const;
+    /// By the rules and the disks.
     [[nodiscard]] bool reaches(std::string_view node, const Vm& vm) const;
 
 private:
     std::unordered_map<std::string_view, const Lun*> converged_;
+    const Topology* topology_;
+    std::unordered_set<std::string_view> confined_; ///< VMs that never leave their home site
 };
 
 // The memory of hosts while VMs are put on them.
@@ -37,11 +49,14 @@ public:
     /// The compute nodes among those that HOLDS accepts; all of them are empty.
     HostMemory(const Topology& topology, const Allowed& holds);
 
+    [[nodiscard]] const Separation& separation() const { return separation_; }
+
+    /// False as well beside a strict anti-affinity partner.
     [[nodiscard]] bool fits(std::string_view host, const Vm& vm) const;
     void take(std::string_view host, const Vm& vm);
 
     /// The host of SITE among the ALLOWED with the most memory left (the fewest VMs where memory
-    /// is not stated) on which VM fits; "" when there is none.
+    /// is not stated) on which VM fits; "" when there is none. Anti-affinity counts before memory.
     [[nodiscard]] std::string roomiest(std::string_view site, const Vm& vm,
                                        const Allowed& allowed) const;
     /// Whether SITE has any host among the ALLOWED, with or without room.
@@ -55,6 +70,7 @@ private:
     };
     std::vector<Entry> hosts_;
     std::unordered_map<std::string_view, std::size_t> index_;
+    Separation separation_;
 
     [[nodiscard]] static bool fits(const Entry& entry, const Vm& vm) {
         return entry.node->memory_mib == 0 || vm.memory_mib <= entry.left_mib;
@@ -72,7 +88,7 @@ std::vector<std::vector<std::size_t>> by_priority(const Topology& topology);
 /// A VM's own "host" wins; the others go, in the order of the file, to the host with the most
 /// memory left (the fewest VMs where memory is not stated). A VM added at the end of the file
 /// therefore moves no other. Only where that overfills a host the largest go first, if all fit
-/// then.
+/// then. Placement rules are respected unless they contradict each other.
 std::vector<std::string> preferred_hosts(const Topology& topology);
 
 /// Where a VM goes first; "" where there is at most one host to go to.

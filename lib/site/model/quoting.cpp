@@ -1,5 +1,7 @@
 #include "lib/site/model/quoting.hpp"
 
+#include <twinsite/base/text.hpp>
+
 #include <algorithm>
 
 namespace twinsite::site {
@@ -59,6 +61,14 @@ std::string to_line(const Xml& xml) {
         }
     }
     return line;
+}
+
+std::string alternatives(const std::vector<std::string>& ids) {
+    std::string all;
+    for (const char letter : join(ids, "|")) {
+        all += letter == '.' ? "[.]" : std::string(1, letter);
+    }
+    return all;
 }
 
 } // namespace twinsite::site

@@ -35,4 +35,7 @@ std::string pairs_of(const Xml& element, std::string_view set_name, Quote quote)
     return text;
 }
 
+/// A regular expression for these ids, whose only special character is the dot.
+std::string alternatives(const std::vector<std::string>& ids);
+
 } // namespace twinsite::site

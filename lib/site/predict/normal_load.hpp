@@ -20,6 +20,7 @@ public:
         std::int64_t left_mib;
         std::vector<std::int64_t> vms{};    ///< MiB of those that may run on any host
         std::vector<const Vm*> local_vms{}; ///< those of converged LUNs, bound to their copies
+        std::vector<const Vm*> ruled_vms{}; ///< those that rules ban from some hosts
         bool luns_go_along = true;          ///< each of its VMs has its LUNs' home copies on it
     };
 
@@ -47,12 +48,17 @@ private:
     void put(const Vm& vm, Host& host);
     [[nodiscard]] LossReport lose_host(const Host& lost) const;
     [[nodiscard]] LossReport lose_site(const std::string& site) const;
-    /// Whether each of VMS finds room beside the other copy of its LUN; takes that room.
-    bool place_local(const std::vector<const Vm*>& vms, std::vector<Room>& rooms,
+    /// Takes room for each of VMS beside the other copy of its LUN, or sets the verdict.
+    void place_local(const std::vector<const Vm*>& vms, std::vector<Room>& rooms,
                      LossReport& report) const;
+    /// Takes room for VMS, in SITE if possible and elsewhere if they MAY_LEAVE it; sets the
+    /// verdict.
+    void place_ruled(std::vector<const Vm*> vms, std::string_view site, bool may_leave,
+                     std::vector<Room>& rooms, LossReport& report) const;
 
     const Topology& topology_;
     Reach reach_;
+    Separation separation_;
     std::vector<Host> hosts_;
     std::vector<std::string> host_of_;
     std::size_t strays_ = 0;

@@ -56,7 +56,8 @@ void Partitions::find_quorum() {
     std::size_t total = members.size();
     // A confirmed site no longer counts.
     for (const Node& node : members) {
-        if (failure_.confirmed_dead.contains(node.site)) {
+        if (failure_.confirmed_dead.contains(node.site) ||
+            failure_.confirmed_nodes.contains(node.name)) {
             --total;
         }
     }
@@ -113,7 +114,8 @@ bool Partitions::can_be_fenced(std::string_view viewer, const Node& victim) cons
     return !victim.power.empty() &&
            std::all_of(victim.power.begin(), victim.power.end(), [&](const Outlet& outlet) {
                const Pdu* pdu = topology_.pdu(outlet.pdu);
-               return pdu != nullptr && reaches(viewer, pdu->site);
+               return pdu != nullptr && !failure_.pdus.contains(pdu->name) &&
+                      reaches(viewer, pdu->site);
            });
 }
 
@@ -126,7 +128,7 @@ Standing Partitions::standing(std::string_view viewer, std::string_view node) co
         return Standing::unproven;
     }
     const Node& victim = *found->second.node;
-    if (failure_.confirmed_dead.contains(victim.site)) {
+    if (failure_.confirmed_dead.contains(victim.site) || failure_.confirmed_nodes.contains(node)) {
         return Standing::proven_dead;
     }
     if (!quorate(viewer)) {

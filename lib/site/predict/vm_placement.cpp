@@ -2,6 +2,7 @@
 
 #include "lib/site/model/scores.hpp"
 
+#include <twinsite/base/text.hpp>
 #include <twinsite/site/ids.hpp>
 #include <twinsite/site/what_if.hpp>
 
@@ -72,6 +73,7 @@ VmPlacement::VmPlacement(const Topology& topology, const Partitions& partitions,
     , outcome_(outcome)
     , reach_(topology)
     , refuges_(refuges(topology))
+    , ranks_(yielding_ranks(topology))
     , memory_(topology, [&partitions](const Node& node) { return partitions.alive(node.name); }) {
     for (const Node& node : topology.nodes) {
         site_of_.emplace(node.name, node.site);
@@ -99,13 +101,21 @@ void VmPlacement::place(const std::vector<std::size_t>& group) {
     contested_ = false;
     std::vector<std::size_t> moving;
     std::vector<std::size_t> starting;
+    std::vector<std::size_t> separated;
     for (const std::size_t at : group) {
         const std::string& host = outcome_.vms[at].from;
-        if (!partitions_.alive(host) || is_stranded(at)) {
+        if (!memory_.separation().partners(topology_.vms[at]).empty()) {
+            separated.push_back(at);
+        } else if (!partitions_.alive(host) || is_stranded(at)) {
             starting.push_back(at);
         } else if (partitions_.quorate(host) && !stays(at)) {
             moving.push_back(at);
         }
+    }
+    // Among anti-affinity partners the rank decides, whether they run or not.
+    std::ranges::sort(separated, {}, [&](std::size_t at) { return ranks_[at]; });
+    for (const std::size_t at : separated) {
+        place_one(at);
     }
     for (const std::size_t at : moving) {
         move(at);
@@ -117,6 +127,15 @@ void VmPlacement::place(const std::vector<std::size_t>& group) {
         outcome_.remarks.push_back(fmt::format("Capacity is insufficient for all VMs of priority "
                                                "{}: Pacemaker may choose different ones to stop.",
                                                topology_.vms[group.front()].priority));
+    }
+}
+
+void VmPlacement::place_one(std::size_t at) {
+    const std::string& host = outcome_.vms[at].from;
+    if (!partitions_.alive(host) || is_stranded(at)) {
+        start(at);
+    } else if (partitions_.quorate(host) && !stays(at)) {
+        move(at);
     }
 }
 
@@ -150,7 +169,7 @@ bool VmPlacement::stays(std::size_t at) {
     }
     const bool elsewhere = why.empty() ? wanted_site(vm, storage_of(vm)) != site_of_.at(host)
                                        : lost_its_device(host, vm);
-    if (elsewhere || !memory_.fits(host, vm)) {
+    if (elsewhere || !memory_.fits(host, vm) || avoids(host, vm)) {
         return false;
     }
     const VmFate fate = why.empty() ? VmFate::stays : VmFate::waits;
@@ -167,13 +186,15 @@ void VmPlacement::move(std::size_t at) {
     const bool lost = !reached && lost_its_device(host, vm);
     const std::string_view wanted = reached ? wanted_site(vm, storage_of(vm)) : here;
     std::string better = room_in(wanted, vm, host);
+    const char* displaced =
+        memory_.separation().clashes(host, vm) > 0 ? "an anti-affinity rule moves it" : gives_way;
     if (lost) { // Pacemaker stops it before it demotes what is left of the device
         better = better.empty() ? room_beside(wanted, vm, host) : better;
         return settle(at, better.empty() ? VmFate::stops : VmFate::restarts, better,
                       fmt::format("the storage of {} failed", host));
     }
     if (!better.empty()) {
-        std::string why = gives_way;
+        std::string why = displaced;
         if (wanted != here) {
             why = topology_.policy.vm_follows_lun && !reach_.is_local(vm)
                       ? fmt::format("follows its LUN to {}", wanted)
@@ -184,23 +205,27 @@ void VmPlacement::move(std::size_t at) {
     contested_ = contested_ || is_full(wanted, vm, host);
     if (keeps_to_lun(vm)) {
         return settle(at, VmFate::stops, {},
-                      fmt::format("no host of {} with {} MiB left", wanted, vm.memory_mib));
+                      rules_or(fmt::format("no host of {} with {} MiB left", wanted, vm.memory_mib),
+                               wanted, vm, host));
     }
-    if (memory_.fits(host, vm)) {
+    if (memory_.fits(host, vm) && !avoids(host, vm)) {
         return settle(
             at, VmFate::stays, host,
-            reach_.is_local(vm)
-                ? fmt::format("no host of {} has capacity", wanted)
-                : fmt::format("no host of {} has capacity; its I/O crosses the inter-site link",
-                              wanted));
+            rules_or(
+                reach_.is_local(vm)
+                    ? fmt::format("no host of {} has capacity", wanted)
+                    : fmt::format("no host of {} has capacity; its I/O crosses the inter-site link",
+                                  wanted),
+                wanted, vm, host));
     }
     const std::string elsewhere = room_beside(wanted, vm, host);
     if (!elsewhere.empty()) {
-        return settle(at, VmFate::migrates, elsewhere, gives_way);
+        return settle(at, VmFate::migrates, elsewhere, displaced);
     }
-    contested_ = true;
+    contested_ = contested_ || !memory_.separation().forbids(host, vm);
     settle(at, VmFate::stops, {},
-           fmt::format("no host with {} MiB left; {}", vm.memory_mib, gives_way));
+           rules_or(fmt::format("no host with {} MiB left; {}", vm.memory_mib, gives_way), "", vm,
+                    host));
 }
 
 /// A VM that does not run, mostly because its host is dead.
@@ -208,6 +233,10 @@ void VmPlacement::start(std::size_t at) {
     const Vm& vm = topology_.vms[at];
     const std::string& host = outcome_.vms[at].from;
     const std::string_view storage = storage_of(vm);
+    if (!vm.restart_on_failure && !host.empty() && !partitions_.alive(host)) {
+        return settle(at, VmFate::stops, {},
+                      fmt::format("{} has failed, and \"on_failure\" is \"stop\"", host));
+    }
     if (std::string why = why_it_cannot_start(at, storage); !why.empty()) {
         return settle(at, VmFate::stops, {}, std::move(why));
     }
@@ -223,10 +252,12 @@ void VmPlacement::start(std::size_t at) {
                                                     }));
     }
     if (better.empty()) {
-        return settle(at, VmFate::stops, {},
-                      fmt::format("no host{} with {} MiB left{}",
-                                  keeps_to_lun(vm) ? fmt::format(" of {}", wanted) : "",
-                                  vm.memory_mib, host.empty() ? ", even when nothing fails" : ""));
+        return settle(
+            at, VmFate::stops, {},
+            rules_or(fmt::format("no host{} with {} MiB left{}",
+                                 keeps_to_lun(vm) ? fmt::format(" of {}", wanted) : "",
+                                 vm.memory_mib, host.empty() ? ", even when nothing fails" : ""),
+                     keeps_to_lun(vm) ? wanted : "", vm, storage));
     }
     settle(at, VmFate::restarts, better,
            is_stranded(at) ? "its LUN moves to the other partition once the VM has stopped"
@@ -321,24 +352,55 @@ std::string_view VmPlacement::wanted_site(const Vm& vm, std::string_view storage
                                                                    : std::string_view(vm.home);
 }
 
+/// Whether VM could run on NODE, given enough memory.
+bool VmPlacement::admits(const Node& node, const Vm& vm, std::string_view viewer) const {
+    return partitions_.together(viewer, node.name) && opens(node.name, vm) &&
+           reach_.permits(node.name, vm) && !memory_.separation().forbids(node.name, vm);
+}
+
+/// Whether a running VM leaves HOST for one with fewer of its anti-affinity partners.
+bool VmPlacement::avoids(std::string_view host, const Vm& vm) const {
+    const Separation& separation = memory_.separation();
+    if (topology_.policy.failback != Failback::automatic || separation.clashes(host, vm) == 0) {
+        return false;
+    }
+    const std::string other = room_in(site_of_.at(host), vm, host);
+    return !other.empty() && separation.clashes(other, vm) < separation.clashes(host, vm);
+}
+
+/// REASON, unless it is the rules that leave VM no host in SITE ("" for any).
+std::string VmPlacement::rules_or(std::string reason, std::string_view site, const Vm& vm,
+                                  std::string_view viewer) const {
+    std::vector<std::string> excluded;
+    for (const Node& node : topology_.nodes) {
+        if (node.compute && (site.empty() || node.site == site) &&
+            partitions_.together(viewer, node.name) && opens(node.name, vm)) {
+            if (admits(node, vm, viewer)) {
+                return reason;
+            }
+            excluded.push_back(node.name);
+        }
+    }
+    return excluded.empty() ? std::move(reason) : "placement rules exclude " + join(excluded, ", ");
+}
+
 /// Its refuge where it can go there, as the rendered scores have it.
 std::string VmPlacement::room_in(std::string_view site, const Vm& vm,
                                  std::string_view viewer) const {
-    const auto allowed = [&](const Node& node) {
-        return partitions_.together(viewer, node.name) && opens(node.name, vm);
-    };
+    const auto allowed = [&](const Node& node) { return admits(node, vm, viewer); };
     const Refuge& refuge = refuges_.at(static_cast<std::size_t>(&vm - topology_.vms.data()));
     const Node* named = topology_.node(site == vm.home ? refuge.at_home : refuge.away);
-    return named != nullptr && allowed(*named) && memory_.fits(named->name, vm)
+    const std::string roomiest = memory_.roomiest(site, vm, allowed);
+    const Separation& separation = memory_.separation();
+    return named != nullptr && allowed(*named) && memory_.fits(named->name, vm) &&
+                   separation.clashes(named->name, vm) <= separation.clashes(roomiest, vm)
                ? named->name
-               : memory_.roomiest(site, vm, allowed);
+               : roomiest;
 }
 
 /// SITE has hosts that VM could run on, and had no room on them. A site that is dead is not full.
 bool VmPlacement::is_full(std::string_view site, const Vm& vm, std::string_view viewer) const {
-    return memory_.has_host(site, [&](const Node& node) {
-        return partitions_.together(viewer, node.name) && opens(node.name, vm);
-    });
+    return memory_.has_host(site, [&](const Node& node) { return admits(node, vm, viewer); });
 }
 
 /// In any other site than SITE.

@@ -26,12 +26,14 @@ private:
     Outcome& outcome_;
     Reach reach_;
     std::vector<Refuge> refuges_; ///< as the topology's VMs
+    std::vector<std::size_t> ranks_;
     HostMemory memory_;
     std::unordered_map<std::string_view, std::string_view> site_of_;
     std::unordered_map<std::string_view, std::size_t> lun_at_; ///< in outcome_.luns
     bool contested_ = false; ///< somebody of the priority at hand found a host full
 
     void place(const std::vector<std::size_t>& group);
+    void place_one(std::size_t at);
     [[nodiscard]] bool is_stranded(std::size_t at) const;
     void hold_still(std::size_t at);
     [[nodiscard]] bool stays(std::size_t at);
@@ -45,6 +47,10 @@ private:
     [[nodiscard]] bool opens(std::string_view host, const Vm& vm) const;
     [[nodiscard]] bool lost_its_device(std::string_view host, const Vm& vm) const;
     [[nodiscard]] std::string_view wanted_site(const Vm& vm, std::string_view storage) const;
+    [[nodiscard]] bool admits(const Node& node, const Vm& vm, std::string_view viewer) const;
+    [[nodiscard]] bool avoids(std::string_view host, const Vm& vm) const;
+    [[nodiscard]] std::string rules_or(std::string reason, std::string_view site, const Vm& vm,
+                                       std::string_view viewer) const;
     [[nodiscard]] std::string room_in(std::string_view site, const Vm& vm,
                                       std::string_view viewer) const;
     [[nodiscard]] bool is_full(std::string_view site, const Vm& vm, std::string_view viewer) const;

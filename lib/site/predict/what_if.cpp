@@ -33,6 +33,7 @@ public:
         }
         VmPlacement(topology_, partitions_, outcome_).run();
         doubt_bmcs();
+        remark_on_pdus();
         if (topology_.policy.isolation == Isolation::arbitrated) {
             remark_on_order();
         }
@@ -71,6 +72,19 @@ private:
                 "If all {} hosts fail within {} s, none of them shut down cleanly or fenced, they "
                 "could still have quorum: the others self-fence and wait for \"twinsite go-live\".",
                 lost, (bounds.noticed_ms() + bounds.gone_dead_ms() + 999) / 1'000));
+        }
+    }
+
+    void remark_on_pdus() {
+        const auto failed = [&](const Outlet& outlet) {
+            return failure_.pdus.contains(outlet.pdu);
+        };
+        for (const Node& node : topology_.nodes) {
+            if (partitions_.alive(node.name) && std::ranges::any_of(node.power, failed)) {
+                outcome_.remarks.push_back(fmt::format(
+                    "{} stays up on its other power supply, but cannot be fenced through its PDUs.",
+                    node.name));
+            }
         }
     }
 
@@ -139,7 +153,8 @@ private:
         return lun.mirror.tiebreaker.empty() ||
                std::any_of(members.begin(), members.end(), [&](const std::string& other) {
                    const bool forced = lun.has_replica_on(other) &&
-                                       failure_.confirmed_dead.contains(site_of_.at(other));
+                                       (failure_.confirmed_dead.contains(site_of_.at(other)) ||
+                                        failure_.confirmed_nodes.contains(other));
                    return other != mine.node && (forced || partitions_.together(mine.node, other));
                });
     }
@@ -302,6 +317,10 @@ Status add_event(const Topology& topology, const std::string& event, Failure& fa
     std::vector<std::string> known;
     if (kind == "site") {
         known = topology.sites;
+    } else if (kind == "pdu") {
+        for (const Pdu& pdu : topology.pdus) {
+            known.push_back(pdu.name);
+        }
     } else if (kind == "node" || kind == "power" || kind == "storage") {
         for (const Node& node : topology.nodes) {
             if (kind != "storage" || node.storage) {
@@ -311,17 +330,20 @@ Status add_event(const Topology& topology, const std::string& event, Failure& fa
     } else {
         return fail(ErrorKind::invalid_config,
                     fmt::format("\"{}\" is not a valid failure; use node:NAME, power:NAME, "
-                                "site:NAME, storage:NAME or link",
+                                "pdu:NAME, site:NAME, storage:NAME or link",
                                 printable(event)));
     }
     if (std::find(known.begin(), known.end(), name) == known.end()) {
-        return fail(ErrorKind::invalid_config,
-                    no_such(kind == "power" ? "node" : kind, name, known));
+        return fail(ErrorKind::invalid_config, no_such(kind == "power" ? "node"
+                                                       : kind == "pdu" ? "PDU"
+                                                                       : kind,
+                                                       name, known));
     }
     if (kind == "power") {
         failure.unpowered.insert(name);
     }
     auto& set = kind == "site"      ? failure.sites
+                : kind == "pdu"     ? failure.pdus
                 : kind == "storage" ? failure.storage
                                     : failure.nodes;
     set.insert(name);
@@ -364,6 +386,13 @@ Result<Failure> parse_failure(const Topology& topology, std::span<const std::str
     Failure failure;
     for (const std::string& event : events) {
         TRY(add_event(topology, event, failure));
+    }
+    const auto failed = [&](const Outlet& outlet) { return failure.pdus.contains(outlet.pdu); };
+    for (const Node& node : topology.nodes) {
+        if (!node.power.empty() && std::ranges::all_of(node.power, failed)) {
+            failure.nodes.insert(node.name);
+            failure.unpowered.insert(node.name);
+        }
     }
     return failure;
 }

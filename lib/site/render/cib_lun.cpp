@@ -149,23 +149,7 @@ Xml lun_group(const Lun& lun, const Scores& scores) {
 Xml replicas_only(const Lun& lun) {
     const std::string id =
         fmt::format("{}replicas-{}", constraint_prefix, mirror_clone_id(lun.name));
-    Xml rule{"rule",
-             {{"id", fmt::format("{}-rule", id)}, {"boolean-op", "and"}, {"score", "-INFINITY"}},
-             {}};
-    std::size_t nth = 0;
-    for (const std::string& member : lun.members()) {
-        rule.add(
-            {"expression",
-             {{"id", fmt::format("{}-rule-expr{}", id, nth == 0 ? "" : fmt::format("-{}", nth))},
-              {"attribute", "#uname"},
-              {"operation", "ne"},
-              {"value", member}},
-             {}});
-        ++nth;
-    }
-    Xml constraint{"rsc_location", {{"id", id}, {"rsc", mirror_clone_id(lun.name)}}, {}};
-    constraint.add(std::move(rule));
-    return constraint;
+    return only_on(id, mirror_clone_id(lun.name), lun.members());
 }
 
 /// Its agent says so too, but until it has, the preference for home would be enough to promote it.

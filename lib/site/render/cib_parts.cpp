@@ -74,6 +74,27 @@ Xml location(std::string_view id, std::string_view resource, std::string_view no
             {}};
 }
 
+Xml only_on(const std::string& id, const std::string& resource,
+            const std::vector<std::string>& nodes) {
+    Xml rule{"rule",
+             {{"id", fmt::format("{}-rule", id)}, {"boolean-op", "and"}, {"score", "-INFINITY"}},
+             {}};
+    std::size_t nth = 0;
+    for (const std::string& node : nodes) {
+        rule.add(
+            {"expression",
+             {{"id", fmt::format("{}-rule-expr{}", id, nth == 0 ? "" : fmt::format("-{}", nth))},
+              {"attribute", "#uname"},
+              {"operation", "ne"},
+              {"value", node}},
+             {}});
+        ++nth;
+    }
+    Xml constraint{"rsc_location", {{"id", id}, {"rsc", resource}}, {}};
+    constraint.add(std::move(rule));
+    return constraint;
+}
+
 Xml site_preference(const std::string& id, const Preference& home) {
     Xml constraint{"rsc_location", {{"id", id}, {"rsc", home.resource}}, {}};
     Xml& rule = constraint.add({"rule", {{"id", fmt::format("{}-rule", id)}}, {}});

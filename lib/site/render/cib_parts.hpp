@@ -41,6 +41,10 @@ Xml primitive(std::string_view id, std::string_view klass, std::string_view prov
 Xml location(std::string_view id, std::string_view resource, std::string_view node,
              std::string_view score);
 
+/// Bans RESOURCE from all other nodes, including those that join later.
+Xml only_on(const std::string& id, const std::string& resource,
+            const std::vector<std::string>& nodes);
+
 /// What draws a resource home.
 struct Preference {
     std::string resource;

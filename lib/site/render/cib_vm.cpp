@@ -1,5 +1,6 @@
 #include "lib/site/model/placement.hpp"
 #include "lib/site/render/cib_parts.hpp"
+#include "lib/site/render/cib_rules.hpp"
 
 #include <twinsite/base/text.hpp>
 #include <twinsite/site/ids.hpp>
@@ -46,6 +47,8 @@ Xml vm_resource(const Topology& topology, const Vm& vm, const Scores& scores) {
                {"guest_check", join(vm.guest_check, " ")},
                {"storage_loss_timeout", topology.policy.leave_without_storage ? "" : "0"},
                {"shutdown_timeout", number(vm.shutdown_timeout)},
+               {"restart_on_failure", vm.restart_on_failure ? "" : "false"},
+               {"restart_on_shutdown", vm.restart_on_shutdown ? "" : "false"},
                {"grant_targets", grant_targets(topology)}});
     add_operations(xml, vm_operations(vm));
     add_pairs(xml, "meta_attributes", fmt::format("{}-meta_attributes", id),
@@ -225,6 +228,7 @@ void add_vms(const Topology& topology, const Scores& scores, Section& resources,
             constraints.add(no_vms_on(node, topology));
         }
     }
+    add_placement_rules(topology, hosts, scores, constraints);
 }
 
 } // namespace twinsite::site::cib

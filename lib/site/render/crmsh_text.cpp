@@ -116,7 +116,8 @@ std::string order_text(const Xml& constraint) {
 /// are written as XML.
 std::string constraint_text(const Xml& constraint) {
     const Xml* rule = constraint.child("rule");
-    if (constraint.has("influence") || constraint.child("resource_set") != nullptr ||
+    if (constraint.has("influence") || constraint.has("rsc-pattern") ||
+        constraint.child("resource_set") != nullptr ||
         (rule != nullptr && rule->child("rule") != nullptr)) {
         return fmt::format("xml {}\n", to_line(constraint));
     }

@@ -106,8 +106,7 @@ std::string score_of(const Xml& constraint, PcsSyntax syntax) {
 std::string location_command(const Xml& constraint, PcsSyntax syntax) {
     const std::string resource(constraint.get("rsc"));
     const Xml* rule = constraint.child("rule");
-    if (constraint.child("resource_set") != nullptr ||
-        (rule != nullptr && rule->child("rule") != nullptr)) {
+    if (!constraint.has("rsc") || (rule != nullptr && rule->child("rule") != nullptr)) {
         // pcs 0.11 knows no sets in a location, and no minutes in a date-spec.
         return fmt::format("x constraints {}\n", shell_word(to_line(constraint)));
     }
