@@ -1,5 +1,6 @@
 // twinsited: the node daemon. Nothing depends on it; with it, all is known sooner and costs less.
 #include "twinsited/instance_watch.hpp"
+#include "twinsited/manual_moves.hpp"
 #include "twinsited/options.hpp"
 #include "twinsited/sensors.hpp"
 #include "twinsited/watch.hpp"
@@ -77,7 +78,8 @@ public:
         , health_(options.health, clock_)
         , server_(MetricsPage(metrics_, options.health))
         , watch_({loop_, mailbox_, kernel_log_, *executor_, runner_, metrics_, clock_,
-                  [this] { return instances_.text() + health_.text(); }}) {}
+                  [this] { return instances_.text() + health_.text(); },
+                  [this](const Message& message) { moves_.take(message); }}) {}
 
     Status run() {
         TRY(loop_.watch(signals_.get(), [this] { take_signal(); }));
@@ -86,7 +88,9 @@ public:
             log::notice("cannot read the kernel log: machine checks will not be detected");
         }
         log::notice("monitoring the resources of this host");
-        return loop_.run([this] { return turn(); });
+        Status ended = loop_.run([this] { return turn(); });
+        moves_.withdraw(runner_);
+        return ended;
     }
 
 private:
@@ -104,6 +108,7 @@ private:
         health_.turn(kernel_log_.read().machine_checks());
         metrics_.set_health(health_.shown());
         instances_.turn([this] { return watch_.monitored_guests(); });
+        moves_.turn();
         serve_metrics();
         process::tell_systemd("READY=1\nWATCHDOG=1");
         if (process::program_was_replaced()) {
@@ -144,6 +149,7 @@ private:
     Metrics metrics_;
     HealthWatch health_;
     InstanceWatch instances_{*executor_, metrics_, clock_};
+    ManualMoveWatch moves_{clock_};
     MetricsServer server_;
     Watch watch_;
     Deadline next_second_{TimePoint()};

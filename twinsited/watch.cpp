@@ -74,6 +74,9 @@ std::optional<std::string> Watch::take(const Message& message) {
     if (message.kind == Message::Kind::end) {
         adapters_.metrics.count_action(message.agent, message.action, message.time);
     }
+    if (adapters_.on_action) {
+        adapters_.on_action(message);
+    }
     if (list_.take(message, now)) {
         subscribe(message);
     }

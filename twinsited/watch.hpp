@@ -32,7 +32,8 @@ public:
         process::CommandRunner& runner;
         Metrics& metrics;
         Clock& clock;
-        std::function<std::string()> health; ///< lines for "twinsited status"
+        std::function<std::string()> health;             ///< lines for "twinsited status"
+        std::function<void(const Message&)> on_action{}; ///< its beginning and its end
     };
 
     explicit Watch(Adapters adapters);
