@@ -6,6 +6,8 @@
 #include <twinsite/operations/move_disk.hpp>
 #include <twinsite/operations/prediction.hpp>
 
+#include <fmt/format.h>
+
 #include <nlohmann/json.hpp>
 
 namespace twinsite::cli {
@@ -84,12 +86,35 @@ void declare_balance(Command& command) {
                         .range = {{0, 160}},
                         .show_default = true,
                         .incidental = true},
+                       {.names = "--max-moves",
+                        .target = &request.max_moves,
+                        .help = "Make at most this many moves; a LUN with its VMs counts as one",
+                        .range = {{1, 1000000}}},
+                       {"--within-site", &request.within_site, "Move no LUN to the other site"},
+                       {.names = "--scheduled",
+                        .target = &request.scheduled,
+                        .help = "Follow the schedule in the topology",
+                        .excludes = {"--max-moves", "--within-site"}},
                        {.names = "--sample",
                         .target = &sample,
                         .help = "Only record this node's load",
-                        .excludes = {"--yes", "--dry-run"}}};
-    command.read_only = [&sample] { return sample; };
-    command.action = [](Context& context) -> Result<Exit> {
+                        .excludes = {"--yes", "--dry-run", "--scheduled"}}};
+    // Every node's timer fires at once, so a run that is not due must not take the cluster lock.
+    auto& not_due = command.values<Result<std::string>>();
+    command.validate = [&](Context& context) {
+        if (request.scheduled) {
+            not_due = operations::why_balance_is_not_due(context.env);
+        }
+        return std::string();
+    };
+    command.read_only = [&] { return sample || !not_due || !not_due->empty(); };
+    command.action = [&](Context& context) -> Result<Exit> {
+        if (!sample) {
+            const std::string reason = TRY(std::move(not_due));
+            context.json ? print_json({{"skipped", reason}})
+                         : fmt::print("No balancing is due: {}.\n", reason);
+            return Exit::fine;
+        }
         const auto topology = TRY(load_topology(context.env));
         TRY(sample_load(context.env, topology));
         if (context.json) {

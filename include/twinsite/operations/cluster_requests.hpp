@@ -37,8 +37,13 @@ Result<Plan> plan(Environment& env, const MaintainRequest& request);
 
 struct BalanceRequest {
     unsigned min_hours = 24; ///< of load history
+    unsigned max_moves = 0;  ///< 0: no limit
+    bool within_site = false;
+    bool scheduled = false; ///< within each site, and with the topology's limit
 };
 Result<Plan> plan(Environment& env, const BalanceRequest& request);
+/// Why this node must not start a scheduled run now; "" if one is due. Takes no lock.
+Result<std::string> why_balance_is_not_due(Environment& env);
 
 // Recovery needs no quorum, and does not wait for the cluster lock: its holder may be waiting for
 // the very LUN that is being recovered.

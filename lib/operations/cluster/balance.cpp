@@ -1,5 +1,6 @@
 #include <twinsite/base/table.hpp>
 #include <twinsite/base/text.hpp>
+#include <twinsite/base/value_rules.hpp>
 #include <twinsite/config/topology_file.hpp>
 #include <twinsite/operations/cluster_requests.hpp>
 #include <twinsite/operations/edited_topology.hpp>
@@ -8,9 +9,11 @@
 #include <twinsite/operations/prediction.hpp>
 #include <twinsite/operations/provision.hpp>
 #include <twinsite/site/check.hpp>
+#include <twinsite/site/manual_moves.hpp>
 #include <twinsite/site/move.hpp>
 #include <twinsite/site/site_map.hpp>
 
+#include <fmt/chrono.h>
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -25,7 +28,34 @@ struct BalanceAdvice {
     double hours = 0; ///< of history
     site::Balance plan{};
     std::vector<std::string> hints{};
+    site::Topology current{}; ///< with manually moved VMs where they are
 };
+
+site::BalanceLimits balance_limits(Environment& env, const site::Topology& topology,
+                                   const BalanceRequest& how) {
+    site::BalanceLimits limits{.within_site = how.within_site || how.scheduled};
+    if (how.scheduled) {
+        limits.max_moves = static_cast<std::size_t>(topology.balance.max_moves);
+    } else if (how.max_moves > 0) {
+        limits.max_moves = how.max_moves;
+    }
+    // Advice needs no cluster. Performing the moves checks it again.
+    if (const auto live = read_cluster(env)) {
+        limits.moved = site::manually_moved(topology, live->state);
+    }
+    return limits;
+}
+
+Result<bool> is_in_balance_window(const std::string& window, std::int64_t unix_time) {
+    if (window.empty()) {
+        return true;
+    }
+    const auto hours = TRY(value_rules::time_window(window));
+    const std::tm local = fmt::localtime(unix_time);
+    const int now = local.tm_hour * 60 + local.tm_min;
+    return hours.begin < hours.end ? now >= hours.begin && now < hours.end
+                                   : now >= hours.begin || now < hours.end;
+}
 
 Result<BalanceAdvice> balance_advice(Environment& env, const site::Topology& topology,
                                      const BalanceRequest& how) {
@@ -50,7 +80,9 @@ Result<BalanceAdvice> balance_advice(Environment& env, const site::Topology& top
             fmt::format("No load is recorded for these VMs, so the average is assumed: {}.",
                         join(unseen, ", ")));
     }
-    advice.plan = site::balance(topology, advice.load);
+    const site::BalanceLimits limits = balance_limits(env, topology, how);
+    advice.current = site::with_hosts(topology, limits.moved);
+    advice.plan = site::balance_within(topology, advice.load, limits);
     return advice;
 }
 
@@ -165,12 +197,29 @@ Status check_ready_to_balance(Environment& env, const site::Topology& topology) 
 
 } // namespace
 
+Result<std::string> why_balance_is_not_due(Environment& env) {
+    const auto topology = TRY(load_topology(env));
+    if (topology.balance.max_moves == 0) {
+        return "the topology does not set \"balance.max_moves\"";
+    }
+    if (!TRY(is_in_balance_window(topology.balance.window, env.unix_time_ms() / 1000))) {
+        return "the window is " + topology.balance.window;
+    }
+    // No other node needs to take over, because a run requires all nodes to be online.
+    const auto first = std::ranges::find(topology.nodes, false, &site::Node::remote);
+    if (first != topology.nodes.end() && first->name != env.node) {
+        return first->name + " runs the schedule";
+    }
+    const auto live = TRY(read_cluster(env));
+    return site::missing_in(site::map_sites(topology, live.state));
+}
+
 Result<Plan> plan(Environment& env, const BalanceRequest& request) {
     Plan result;
     if (!topology_committed(env)) {
         const auto topology = TRY(load_topology(env));
         const BalanceAdvice advice = TRY(balance_advice(env, topology, request));
-        report_advice(env.reporter, topology, advice);
+        report_advice(env.reporter, advice.current, advice);
         if (advice.plan.moves.empty()) {
             env.reporter.note("No move is both safe and worthwhile.");
             return result;
