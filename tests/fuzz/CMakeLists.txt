@@ -6,7 +6,7 @@ list(REMOVE_ITEM sources ${CMAKE_CURRENT_SOURCE_DIR}/replay_test.cpp)
 find_package(LibXml2 REQUIRED) # for private headers
 set(parts twinsite_block twinsite_cluster twinsite_config twinsite_daemon_service twinsite_fencing twinsite_hypervisor twinsite_iscsi_target_agent
           twinsite_mirror_agent twinsite_mirror_handler twinsite_network twinsite_ocf twinsite_power
-          twinsite_site twinsite_target twinsite_vip twinsite_vm_agent twinsite_witness LibXml2::LibXml2)
+          twinsite_site twinsite_target twinsite_vip twinsite_vm_agent twinsite_vmware twinsite_witness LibXml2::LibXml2)
 set(models TWINSITE_FUZZ_MODELS="${PROJECT_SOURCE_DIR}/fencing/netpdu/models")
 
 # What a target needs, where that is far less than everything: it is built sooner.
@@ -18,6 +18,7 @@ set(parts_target_answers twinsite_target)
 set(parts_iscsi_parameters twinsite_target)
 set(parts_topology twinsite_config twinsite_site)
 set(parts_import twinsite_cluster twinsite_site)
+set(parts_vmware twinsite_cluster twinsite_vmware)
 set(parts_pdu twinsite_power)
 set(parts_witness twinsite_witness)
 set(parts_domain_xml twinsite_hypervisor LibXml2::LibXml2)

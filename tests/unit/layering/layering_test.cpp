@@ -44,9 +44,10 @@ const std::map<std::string_view, Names> libraries{
     {"grant", {"base", "initiator", "log", "xml"}},
     {"guard", {"attrd", "base", "hypervisor", "process", "xml"}},
     {"alerts", {"base", "process", "xml"}},
+    {"vmware", {"base", "site"}},
     {"operations",
      {"alerts", "arbiter", "backup", "base", "cluster", "config", "deploy", "grant", "mirror",
-      "power", "process", "quorum", "site"}},
+      "power", "process", "quorum", "site", "vmware"}},
 };
 
 /// The folders of lib/site, and whose headers each includes besides its own.
