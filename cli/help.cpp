@@ -53,6 +53,7 @@ constexpr auto help_entries = std::to_array<HelpEntry>({
     {task_guests, "vm add", "web --config web.xml --lun red/web --yes"},
     {task_guests, "vm set", "db --memory 8G --cpus 4 --add-disk 100G --yes"},
     {task_guests, "vm set", "db --cdrom tools.iso --yes"},
+    {task_guests, "vm import", "erp erp.ova --site rz1 --network \"VM Network=br0\" --yes"},
     {task_guests, "vm fix", "web --yes"},
     {task_guests, "vm remove", "web --confirm web --yes"},
     {task_guests, "clone", "web web2 --to red/web2 --yes"},

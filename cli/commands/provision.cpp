@@ -1,5 +1,6 @@
 // `deploy`, `sync`, `node`, `lun`, `volume` and `vm`.
 #include "cli/commands/setup.hpp"
+#include "cli/commands/vmware.hpp"
 
 #include <twinsite/operations/provision.hpp>
 #include <twinsite/operations/vm_set.hpp>
@@ -198,6 +199,8 @@ void add_vm_commands(Command& vm) {
                               "CPU model (default: the best common one)", false, "MODEL"})};
     add_new_hardware_options(add, request);
     add_vm_set_command(vm);
+
+    add_vm_import_command(vm);
 
     Command& fix = vm.command("fix", "Add the settings that failover needs to a domain XML");
     auto& fixed = fix.runs<operations::FixVmRequest>();

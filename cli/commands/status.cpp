@@ -1,5 +1,6 @@
 #include "cli/commands/status.hpp"
 
+#include "cli/commands/vmware.hpp"
 #include "cli/frontend/output.hpp"
 
 #include <twinsite/base/file.hpp>
@@ -127,6 +128,9 @@ Exit show_check(const Context& context, const operations::CheckReport& checked) 
         print_json(operations::to_json(checked));
         return exit_for(checked.findings);
     }
+    if (checked.rvtools) {
+        fmt::print("{}", vmware::to_text(*checked.rvtools));
+    }
     print_findings(context, checked.findings);
     if (checked.capacity) {
         print_capacity(*checked.capacity);
@@ -149,6 +153,7 @@ void add_check_command(Command& root) {
         {"--live", &request.live, "Also compare the running cluster with the topology"},
         {"--vm-config-dir", &request.vm_config_dir,
          "Directory with copies of the domain XMLs, as VM.xml"}};
+    add_rvtools_options(command, request.rvtools);
     command.action = [&request, &file](Context& context) -> Result<Exit> {
         if (!file.empty()) {
             context.env.topology_file = file;

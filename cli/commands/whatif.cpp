@@ -1,4 +1,5 @@
 #include "cli/commands/status.hpp"
+#include "cli/commands/vmware.hpp"
 #include "cli/frontend/output.hpp"
 
 #include <twinsite/base/table.hpp>
@@ -127,6 +128,9 @@ void print_whatif(const Context& /*context*/, const operations::LiveWhatIfReport
 }
 
 void print_whatif(const Context& context, const operations::WhatIfReport& predicted) {
+    if (predicted.rvtools) {
+        fmt::print("{}", vmware::to_text(*predicted.rvtools));
+    }
     print_fates(context, predicted.outcome);
     print_times(site::times(predicted.topology), predicted.partition,
                 predicted.topology.has_remote_nodes());
@@ -168,6 +172,7 @@ void add_whatif_command(Command& root) {
          .help = "Simulate an additional VM: memory_mib=N,home=SITE[,name=NAME][,lun=LUN]",
          .greedy = true},
         {"--live", &live, "Run Pacemaker's scheduler on the current cluster state"}};
+    add_rvtools_options(command, request.rvtools);
     command.action = [&request, &live](Context& context) -> Result<Exit> {
         if (live) {
             return show_whatif(context, TRY(operations::simulate_failure(context.env, request)));

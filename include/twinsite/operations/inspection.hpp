@@ -2,6 +2,7 @@
 #pragma once
 
 #include <twinsite/operations/environment.hpp>
+#include <twinsite/operations/rvtools.hpp>
 #include <twinsite/site/assessment.hpp>
 #include <twinsite/site/capacity.hpp>
 #include <twinsite/site/vm_list.hpp>
@@ -25,11 +26,13 @@ Json to_json(const StatusReport& report);
 struct CheckRequest {
     bool live = false;
     std::string vm_config_dir{}; ///< copies of the domain XMLs, for a host that is not a node
+    RvtoolsInput rvtools{};
 };
 struct CheckReport {
     std::vector<site::Finding> findings;            ///< sorted
     std::optional<site::CapacityReport> capacity{}; ///< nothing if the topology is invalid
     std::vector<std::string> not_compared{};
+    std::optional<vmware::Sizing> rvtools{};
 };
 Result<CheckReport> check_topology(Environment& env, const CheckRequest& request);
 Json to_json(const CheckReport& report);

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <twinsite/operations/environment.hpp>
+#include <twinsite/operations/rvtools.hpp>
 #include <twinsite/site/times.hpp>
 #include <twinsite/site/what_if.hpp>
 
@@ -10,6 +11,7 @@ namespace twinsite::operations {
 struct WhatIfRequest {
     std::vector<std::string> fail{};
     std::vector<std::string> add_vms{}; ///< "memory_mib=N,home=SITE[,name=NAME][,lun=LUN]"
+    RvtoolsInput rvtools{};
 };
 
 /// From the topology alone.
@@ -19,6 +21,7 @@ struct WhatIfReport {
     site::Outcome outcome{};
     std::optional<site::Outcome> after_go_live{};
     std::optional<std::vector<site::Finding>> capacity{}; ///< only with added VMs
+    std::optional<vmware::Sizing> rvtools{};
     std::vector<std::string> failed_nodes{};
 
     /// Whether all VMs end up running and fit.

@@ -81,6 +81,19 @@ Findings check_domain_files(Environment& env, const site::Topology& topology,
     return findings;
 }
 
+/// These VMs have no volumes or domain XML yet, so they count only for capacity.
+Status include_rvtools(CheckReport& report, site::Topology topology, const RvtoolsInput& input) {
+    for (const site::Finding& outdated : site::check_capacity(topology)) {
+        std::erase_if(report.findings, [&](const site::Finding& each) {
+            return each.code == outdated.code && each.problem == outdated.problem;
+        });
+    }
+    report.rvtools = TRY(add_rvtools_vms(topology, input));
+    report.capacity = site::capacity(topology);
+    add_findings(report.findings, site::check_capacity(topology));
+    return {};
+}
+
 Json capacity_json(const site::CapacityReport& report) {
     Json losses = Json::array();
     for (const auto& loss : report.losses) {
@@ -112,6 +125,8 @@ Result<CheckReport> check_topology(Environment& env, const CheckRequest& request
     CheckReport report{site::check(topology), site::capacity(topology),
                        not_compared(env, topology, request)};
     Findings& findings = report.findings;
+    TRY(request.rvtools.file.empty() ? Status()
+                                     : include_rvtools(report, topology, request.rvtools));
     add_findings(findings, site::check_lun_subnets(topology));
     add_findings(findings, check_pdu_models(topology));
     add_findings(findings, check_secret_contents(topology));
@@ -134,6 +149,9 @@ Result<CheckReport> check_topology(Environment& env, const CheckRequest& request
 
 Json to_json(const CheckReport& report) {
     Json json{{"findings", to_json(report.findings)}};
+    if (report.rvtools) {
+        json["rvtools"] = to_json(*report.rvtools);
+    }
     if (report.capacity) {
         json["capacity"] = capacity_json(*report.capacity);
         json["not_compared"] = report.not_compared;

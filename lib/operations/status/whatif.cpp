@@ -172,6 +172,7 @@ Result<WhatIfReport> predict_failure(Environment& env, const WhatIfRequest& requ
     for (const std::string& vm : request.add_vms) {
         TRY(or_bad_request(add_simulated_vm(report.topology, vm)));
     }
+    report.rvtools = TRY(add_rvtools_vms(report.topology, request.rvtools));
     auto failure = TRY(or_bad_request(site::parse_failure(report.topology, request.fail)));
     report.partition = failure.link;
     report.failed_nodes = scheduler_event(report.topology, failure).failed_nodes;
@@ -183,7 +184,7 @@ Result<WhatIfReport> predict_failure(Environment& env, const WhatIfRequest& requ
         failure.confirmed_dead = failure.sites;
         report.after_go_live = site::what_if(report.topology, failure);
     }
-    if (!request.add_vms.empty()) {
+    if (!request.add_vms.empty() || report.rvtools) {
         report.capacity = site::check_capacity(report.topology);
     }
     return report;
@@ -200,6 +201,9 @@ Json to_json(const WhatIfReport& report) {
     json["written_on_both_sides"] = site::written_on_both_sides(report.topology, report.outcome);
     if (report.after_go_live) {
         json["after_go_live"] = predicted_json(*report.after_go_live);
+    }
+    if (report.rvtools) {
+        json["rvtools"] = to_json(*report.rvtools);
     }
     if (report.capacity) {
         json["findings"] = to_json(*report.capacity);
