@@ -35,7 +35,20 @@ std::string digest_of(std::string_view bytes) {
 }
 
 const std::string& zero_block_digest() {
-    static const std::string digest = digest_of(std::string(block_size, '\0'));
+    // In pieces: faulting in a whole block would cost each process more than hashing it.
+    static const std::string digest = [] {
+        gnutls_hash_hd_t hash = nullptr;
+        if (gnutls_hash_init(&hash, GNUTLS_DIG_SHA256) != 0) {
+            throw std::runtime_error("GnuTLS has no SHA-256");
+        }
+        const std::array<char, 4096> page{};
+        for (std::int64_t done = 0; done < block_size; done += std::ssize(page)) {
+            gnutls_hash(hash, page.data(), page.size());
+        }
+        std::array<unsigned char, 32> sum{};
+        gnutls_hash_deinit(hash, sum.data());
+        return fmt::format("{:02x}", fmt::join(sum, ""));
+    }();
     return digest;
 }
 

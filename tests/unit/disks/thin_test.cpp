@@ -49,6 +49,10 @@ TEST(ThinDelta, incomplete_or_unknown_output_is_not_believed) {
     }
 }
 
+TEST(ZeroBlock, has_the_digest_of_its_bytes) {
+    EXPECT_EQ(zero_block_digest(), digest_of(std::string(block_size, '\0')));
+}
+
 TEST(BackupProvenance, is_read_back_unless_it_is_newer_or_damaged) {
     const Provenance written{"frozen", {{"vda", {"h1", "/dev/vg0/base", 512}}}};
     EXPECT_EQ(parse_provenance(to_text(written)).value(), written);
