@@ -51,10 +51,14 @@ ocf::Outcome Evidence::added_to(ocf::Outcome outcome, const Definition* definiti
     if (!wanted_ || seen.daemon != Answer::present || !seen.domain.active()) {
         return outcome;
     }
+    // Given the status file, the daemon reports a dead process without running the monitor, which a
+    // restart policy depends on.
+    const bool restarts =
+        context_.settings.restart_on_failure && context_.settings.restart_on_shutdown;
     outcome.guest = {.uri = context_.settings.hypervisor,
                      .uuid = seen.domain.identity.uuid,
                      .process = seen.guest_process.pid,
-                     .status_file = status_file_};
+                     .status_file = restarts ? std::string(status_file_) : ""};
     if (outcome.code == ocf::ExitCode::success && definition != nullptr &&
         seen.process == Answer::present && !config_stamp_.empty() && !status_stamp_.empty() &&
         leaves_nothing_to_do(*definition, seen)) {

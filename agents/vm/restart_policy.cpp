@@ -77,14 +77,14 @@ public:
         if (!guest_) {
             return act_(); // it has migrated away, or never ran here
         }
-        const bool gone = is_gone(observe(context_, *guest_, briefly(context_)));
+        // "vm restart" and "shutdown" end the guest in maintenance mode, where no monitor runs.
         bool decided = true;
-        if (gone && has_shut_down()) {
-            if (!context_.settings.restart_on_shutdown) {
-                decided = disable("the guest shut down");
+        if (read_file(failure_note_)) {
+            const bool shut_down = has_shut_down();
+            if (!(shut_down ? context_.settings.restart_on_shutdown
+                            : context_.settings.restart_on_failure)) {
+                decided = disable(shut_down ? "the guest shut down" : "the guest failed");
             }
-        } else if (!context_.settings.restart_on_failure && (gone || read_file(failure_note_))) {
-            decided = disable("the guest failed");
         }
         ocf::Outcome outcome = act_();
         if (outcome.code == ocf::ExitCode::success) {

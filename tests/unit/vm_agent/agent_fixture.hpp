@@ -59,7 +59,8 @@ protected:
                        .clock = clock,
                        .note_folder = scratch.path() / "run",
                        .network_folder = scratch.path() / "net",
-                       .grants = grants});
+                       .grants = grants,
+                       .domain_log_directory = scratch.path()});
         ocf::Outcome outcome;
         for (const auto& [name, act] : action_table(agent)) {
             if (name == action) {
