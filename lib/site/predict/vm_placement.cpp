@@ -91,8 +91,21 @@ void VmPlacement::run() {
             hold_still(i);
         }
     }
-    for (const auto& group : by_priority(topology_)) {
-        place(group);
+    auto groups = by_priority(topology_);
+    for (auto group = groups.begin(); group != groups.end(); ++group) {
+        // Through a "group", a partner of lower priority can rank higher.
+        const std::size_t last =
+            group->empty()
+                ? 0
+                : ranks_[std::ranges::max(*group, {}, [&](std::size_t at) { return ranks_[at]; })];
+        const auto is_due = [&](std::size_t at) {
+            return ranks_[at] < last && !memory_.separation().partners(topology_.vms[at]).empty();
+        };
+        for (auto later = group + 1; later != groups.end(); ++later) {
+            std::ranges::copy_if(*later, std::back_inserter(*group), is_due);
+            std::erase_if(*later, is_due);
+        }
+        place(*group);
     }
 }
 
