@@ -223,6 +223,19 @@ TEST(WhatIf, names_the_very_host_that_pacemaker_takes) {
     }
 }
 
+TEST(PlacementRules, and_manual_moves_work_in_pacemaker) {
+    if (const auto why = root_is_missing()) {
+        GTEST_SKIP() << *why;
+    }
+    ScratchDirectory scratch;
+    static_cast<void>(scratch.write("example.json", config::to_text(example_topology())));
+    std::filesystem::copy(TWINSITE_SOURCE_DIR "/tests/contract/cli/placement_rules.py",
+                          scratch.path());
+    const auto run = script_in_root("python3 /files/placement_rules.py", scratch.path(),
+                                    std::chrono::minutes(9));
+    EXPECT_EQ(run.exit_code, 0) << run.out << run.err;
+}
+
 INSTANTIATE_TEST_SUITE_P(Scenarios, PacemakerScenario, ::testing::ValuesIn(all_scenarios()),
                          [](const auto& each) { return test_name(each.param); });
 

@@ -1,2 +1,2 @@
-twinsite_test(daemon LABEL unit SOURCES health_test.cpp instances_test.cpp messages_test.cpp watchlist_test.cpp
+twinsite_test(daemon LABEL unit SOURCES health_test.cpp instances_test.cpp manual_moves_test.cpp messages_test.cpp watchlist_test.cpp
               LINK twinsite_daemon_service twinsite_test_fake_host)

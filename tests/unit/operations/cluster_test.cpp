@@ -176,6 +176,28 @@ TEST(ClusterContract, balance) {
     });
 }
 
+TEST(BalanceSchedule, is_due_on_one_node_within_its_window) {
+    ClusterModel model;
+    const auto reason = [&](const char* node, int hour) {
+        std::tm local{};
+        local.tm_year = 126;
+        local.tm_hour = hour;
+        local.tm_isdst = -1;
+        model.env.unix_time_ms = [time = std::mktime(&local)] { return time * 1000; };
+        model.env.node = node;
+        return why_balance_is_not_due(model.env).value();
+    };
+    EXPECT_EQ(reason("rz1-a", 23), "the topology does not set \"balance.max_moves\"");
+    EXPECT_TRUE(write_note(
+        model.env.topology_file,
+        testing::example_with(
+            "\"policy\"", R"("balance": {"max_moves": 1, "window": "22:00-05:00"}, "policy")")));
+    EXPECT_EQ(reason("rz1-a", 22), "");
+    EXPECT_EQ(reason("rz1-a", 4), "");
+    EXPECT_EQ(reason("rz1-a", 5), "the window is 22:00-05:00");
+    EXPECT_EQ(reason("rz1-b", 23), "rz1-a runs the schedule");
+}
+
 TEST(ClusterContract, maintain_reboots_each_node_once) {
     expect_cluster_contract(MaintainRequest{"upgrade", true, {"rz2-a", "rz2-b"}});
 }

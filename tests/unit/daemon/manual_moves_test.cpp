@@ -1,0 +1,65 @@
+// The timing of manual moves. tests/contract/cli/placement_rules.py covers the real tools.
+#include "tests/support/fake_host.hpp"
+#include "twinsited/manual_moves.hpp"
+
+#include <twinsite/base/text.hpp>
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+namespace twinsite::daemon {
+namespace {
+
+using ::testing::HasSubstr;
+
+class ManualMoveRounds : public ::testing::Test {
+protected:
+    /// The calls of attrd_updater, given a CONSTRAINT and the RESOURCE element of crm_mon.
+    std::string updates(MoveRound round, const std::string& constraint,
+                        const std::string& resource) {
+        std::string calls;
+        host.programs = [&](const std::vector<std::string>& words) {
+            process::Output output;
+            if (words[0] == "cibadmin") {
+                output.out =
+                    "<xpath-query><rsc_location id='twinsite-yield-a' rsc-pattern='^(vm_x)$'/>" +
+                    constraint + "</xpath-query>";
+            } else if (words[0] == "crm_mon") {
+                output.out = "<r><summary><current_dc present='true'/></summary><nodes><node "
+                             "name='a' online='true'/></nodes><resources>" +
+                             resource + "</resources></r>";
+            } else {
+                calls += join(words, " ");
+            }
+            return output;
+        };
+        EXPECT_TRUE(
+            update_manual_moves(moves, round, host, Deadline::after(clock, Milliseconds(1000))));
+        return calls;
+    }
+
+    const std::string move = "<rsc_location id='cli-prefer-vm_x' rsc='vm_x'/>";
+    const std::string away = "<resource id='vm_x'><node name='b'/></resource>";
+    testing::FakeClock clock;
+    testing::FakeHost host{clock};
+    ManualMoves moves{.node = "a"};
+};
+
+TEST_F(ManualMoveRounds, remember_a_request_until_the_migration_has_ended) {
+    EXPECT_EQ(updates(MoveRound::requests, move, ""), "");
+    EXPECT_EQ(updates(MoveRound::full, "",
+                      "<resource id='vm_x' pending='Migrating'><node name='a'/></resource>"),
+              "");
+    EXPECT_TRUE(moves.postponed);
+    EXPECT_THAT(updates(MoveRound::full, "", away), HasSubstr("twinsite-moved-vm_x"));
+}
+
+TEST_F(ManualMoveRounds, forget_a_request_that_moved_nothing) {
+    EXPECT_THAT(updates(MoveRound::full, move, "<resource id='vm_x'><node name='a'/></resource>"),
+                HasSubstr("twinsite-settled"));
+    EXPECT_EQ(updates(MoveRound::full, "", away), "");
+    EXPECT_FALSE(moves.settled);
+}
+
+} // namespace
+} // namespace twinsite::daemon
