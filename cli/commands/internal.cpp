@@ -40,6 +40,8 @@ Exit list_names(const Context& context, const std::string& kind) {
         }
     } else if (kind == "node") {
         print_names(topology.nodes);
+    } else if (kind == "pdu") {
+        print_names(topology.pdus);
     } else if (kind == "volume") {
         for (const site::Lun& lun : topology.luns) {
             for (const site::Volume& volume : lun.volumes) {
@@ -126,7 +128,7 @@ void add_internal_commands(Command& root) {
                       .target = &kind,
                       .help = "What to list",
                       .required = true,
-                      .choices = {"site", "node", "storage", "lun", "volume", "vm"}}};
+                      .choices = {"site", "node", "storage", "pdu", "lun", "volume", "vm"}}};
     names.action = [&kind](Context& context) { return list_names(context, kind); };
 }
 

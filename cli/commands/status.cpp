@@ -5,6 +5,7 @@
 
 #include <twinsite/base/file.hpp>
 #include <twinsite/operations/inspection.hpp>
+#include <twinsite/operations/listings.hpp>
 #include <twinsite/operations/load_history.hpp>
 
 #include <fmt/format.h>
@@ -21,6 +22,7 @@ struct StatusFlags {
     std::string file; ///< for the page or the metrics
     bool watch = false;
     bool nodes = false;
+    bool follow = false;
 };
 
 bool wants_page_or_metrics(const Context& context) {
@@ -68,6 +70,13 @@ Exit show_status(const Context& context, const StatusFlags& flags, const site::T
 }
 
 Result<Exit> status_action(Context& context, const StatusFlags& flags) {
+    if (flags.follow) {
+        operations::follow_status(context.env, [](const Json& line) {
+            print_json(line, true);
+            return std::fflush(stdout) == 0 && std::ferror(stdout) == 0;
+        });
+        return Exit::usage;
+    }
     const auto topology = operations::load_topology(context.env);
     if (!topology) {
         withdraw_status(context, flags.file,
@@ -91,15 +100,22 @@ void add_status_command(Command& root) {
     auto& flags = command.values<StatusFlags>();
     command.formats = {"html", "prometheus"};
     command.options = {{"--watch", &flags.watch, "Refresh every two seconds"},
+                       {.names = "--follow",
+                        .target = &flags.follow,
+                        .help = "With --json: print a line after every change",
+                        .excludes = {"--watch"}},
                        {.names = "--nodes",
                         .target = &flags.nodes,
                         .help = "Also compare the files and clocks of all nodes over ssh",
-                        .excludes = {"--watch"}},
+                        .excludes = {"--watch", "--follow"}},
                        {.names = "--write",
                         .target = &flags.file,
                         .help = "Write the HTML page or the metrics to this file atomically",
                         .type = "FILE"}};
     command.validate = [&flags](Context& context) {
+        if (flags.follow && !context.json) {
+            return "--follow: needs --output json";
+        }
         return flags.file.empty() || wants_page_or_metrics(context)
                    ? ""
                    : "--write: needs --output html or --output prometheus";
@@ -191,8 +207,12 @@ void add_status_commands(Command& root) {
     add_whatif_command(root);
     add_inventory_command(root);
     add_explain_command(root);
-    root.command("load-history", "").action = [](Context& context) -> Result<Exit> {
-        fmt::print("{}", TRY(operations::local_load_history(context.env)));
+    Command& history = root.command("load-history", "");
+    auto& vm = history.values<std::string>();
+    history.options = {{"VM", &vm, "Print the hours of this VM separately"}};
+    history.action = [&vm](Context& context) -> Result<Exit> {
+        fmt::print("{}", TRY(vm.empty() ? operations::local_load_history(context.env)
+                                        : operations::local_load_history(context.env, vm)));
         return Exit::fine;
     };
 }

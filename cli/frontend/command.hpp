@@ -103,9 +103,11 @@ void add_disk_commands(Command& root);
 void add_grant_commands(Command& root);
 void add_internal_commands(Command& root);
 void add_journal_commands(Command& root);
+void add_listing_commands(Command& root);
 void add_power_commands(Command& root);
 void add_provision_commands(Command& root);
 void add_status_commands(Command& root);
 void add_topology_commands(Command& root);
+void add_vm_control_commands(Command& root);
 
 } // namespace twinsite::cli

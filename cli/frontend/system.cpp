@@ -10,6 +10,7 @@
 #include <fmt/format.h>
 #include <malloc.h>
 #include <pwd.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include <array>
@@ -69,6 +70,19 @@ public:
         return cib;
     }
 
+    Result<std::string> revision() override {
+        if (const char* file = std::getenv("CIB_file")) {
+            struct stat facts {}; // read() reports a missing file
+            ::stat(file, &facts);
+            return fmt::format("{} {}.{}", facts.st_ino, facts.st_ctim.tv_sec,
+                               facts.st_ctim.tv_nsec);
+        }
+        auto connection = polled_ ? std::move(polled_) : TRY(connect());
+        auto current = TRY(connection->revision().map_error(from_cluster));
+        polled_ = std::move(connection);
+        return current;
+    }
+
     Status change(const site::Xml& before, const site::Xml& after) override {
         return TRY(connect())->change(before, after).map_error([](const Error& error) {
             const bool rejected =
@@ -112,6 +126,7 @@ private:
     process::SystemCommandRunner runner_;
     SystemClock clock_;
     cluster::Scheduler scheduler_{runner_, clock_};
+    std::unique_ptr<cluster::Configuration> polled_; ///< kept open until it fails
     bool was_connected_ = false;
 
     [[nodiscard]] Deadline within(int seconds) const {

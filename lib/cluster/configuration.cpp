@@ -135,6 +135,11 @@ public:
         return from_tree(tree.get());
     }
 
+    Result<std::string> revision() override {
+        const auto root = TRY(query(cib_no_children));
+        return site::to_text(from_tree(root.get()));
+    }
+
     Status change(const site::Xml& before, const site::Xml& after) override {
         // A status update between reading and writing makes the replacement too old though
         // nothing that matters has changed, so it is made anew from what is there then.
@@ -161,10 +166,10 @@ public:
 private:
     Session session_;
 
-    Result<XmlTree> query() {
+    Result<XmlTree> query(int options = 0) {
         xmlNode* raw = nullptr;
-        const int code =
-            session_->cmds->query(session_.get(), nullptr, &raw, cib_scope_local | cib_sync_call);
+        const int code = session_->cmds->query(session_.get(), nullptr, &raw,
+                                               options | cib_scope_local | cib_sync_call);
         XmlTree tree(raw);
         if (code < 0 || !tree) {
             return fail(from_pacemaker(code, "the cluster's configuration could not be read"));

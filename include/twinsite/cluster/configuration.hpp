@@ -27,6 +27,8 @@ public:
 
     /// The whole CIB, status included.
     virtual Result<site::Xml> read() = 0;
+    /// Changes whenever the CIB does. With a running cluster, it is cheap enough for polling.
+    virtual Result<std::string> revision() { return site::to_text(TRY(read())); }
 
     /// Make the <configuration> of BEFORE (as read() gave it) that of AFTER, in one transaction.
     /// The status section does not matter. Errors: conflict when the cluster's configuration is no

@@ -11,6 +11,8 @@ Status sample_load(Environment& env, const site::Topology& topology);
 
 /// This node's week, as collect_load() reads it.
 Result<std::string> local_load_history(const Environment& env);
+/// The same for one VM, with the hour since 1970 as each metric's detail.
+Result<std::string> local_load_history(Environment& env, const std::string& vm);
 
 /// The load of all nodes. Fails if one is unreachable, because its VMs would look idle.
 Result<site::Load> collect_load(Environment& env, const site::Topology& topology);

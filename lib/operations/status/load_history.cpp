@@ -1,11 +1,14 @@
 #include <twinsite/base/file.hpp>
 #include <twinsite/base/format_version.hpp>
 #include <twinsite/base/text.hpp>
+#include <twinsite/operations/disks/guests.hpp>
+#include <twinsite/operations/listings.hpp>
 #include <twinsite/operations/load_history.hpp>
 
 #include <fmt/format.h>
 
 #include <fstream>
+#include <nlohmann/json.hpp>
 
 namespace twinsite::operations {
 
@@ -150,6 +153,59 @@ Result<std::string> local_load_history(const Environment& env) {
         site::add(week, TRY(or_bad_request(load_of_hour(env, now - age))));
     }
     return site::to_text(week);
+}
+
+Result<std::string> local_load_history(Environment& env, const std::string& vm) {
+    const auto topology = TRY(load_topology(env));
+    const site::Vm* found = TRY(find_vm(topology, vm));
+    const site::Xml domain = TRY(read_domain(*found));
+    site::History hours;
+    const std::int64_t now = this_hour(env);
+    for (std::int64_t hour = now - ring_hours + 1; hour <= now; ++hour) {
+        const site::History all = TRY(or_bad_request(load_of_hour(env, hour)));
+        for (const auto& [metric, series] : all) {
+            if (metric.name == domain.child("name")->text && metric.detail.empty()) {
+                hours[{metric.kind, vm, std::to_string(hour)}] = series;
+            }
+        }
+    }
+    return site::to_text(hours);
+}
+
+Result<Json> vm_load_history(Environment& env, const std::string& name) {
+    const auto topology = TRY(load_topology(env));
+    const site::Vm& vm = *TRY(find_vm(topology, name));
+    std::map<std::string, deploy::Errand> requests;
+    for (const site::Node& node : topology.nodes) {
+        if (node.compute) {
+            requests[node.name].run = {.argv = {"twinsite", "load-history", vm.name}, .input = {}};
+        }
+    }
+    Json document{{"vm", name}, {"hours", Json::array()}, {"unreachable", Json::array()}};
+    site::History all;
+    for (const auto& [node, answer] : env.remote.ask_each(requests, seconds(60))) {
+        if (answer && answer->output.ok()) {
+            site::add(all, site::parse_history(TRY(skip_version_line(
+                               answer->output.out, "the load history of " + node))));
+        } else {
+            document["unreachable"].push_back(node);
+        }
+    }
+    for (const auto& each : all) {
+        const auto mean = [&](const char* kind) {
+            const auto found = all.find({kind, name, each.first.detail});
+            return found == all.end() ? Json() : Json(found->second.mean());
+        };
+        if (const auto hour = parse_integer(each.first.detail, 0, INT32_MAX);
+            hour && each.first.kind == "cpu") {
+            document["hours"].push_back({{"time", *hour * 3600},
+                                         {"cpus", mean("cpu")},
+                                         {"memory_mib", mean("memory")},
+                                         {"disk_mib_s", mean("disk")},
+                                         {"network_mib_s", mean("network")}});
+        }
+    }
+    return document;
 }
 
 Result<site::Load> collect_load(Environment& env, const site::Topology& topology) {

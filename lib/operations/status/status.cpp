@@ -1,3 +1,5 @@
+#include "lib/operations/vms/lease.hpp"
+
 #include <twinsite/arbiter/self_fencing.hpp>
 #include <twinsite/base/text.hpp>
 #include <twinsite/operations/inspection.hpp>
@@ -178,6 +180,17 @@ void add_watchdog_findings(Environment& env, const site::Topology& topology, Sta
                       std::back_inserter(report.findings));
 }
 
+/// The constraint of a "vm migrate" that is in progress is not a leftover.
+bool is_current_migration(const site::Finding& finding, site::ClusterSnapshot& snapshot) {
+    if (finding.code != "leftover-move-constraint") {
+        return false;
+    }
+    const site::Xml* constraint =
+        snapshot.cib.ensure("configuration").ensure("constraints").child_with_id(finding.where);
+    const auto lease = constraint == nullptr ? std::nullopt : lease_of(*constraint);
+    return lease && lease->expiry > snapshot.now;
+}
+
 } // namespace
 
 Result<StatusReport> read_status(Environment& env, const site::Topology& topology, bool all_nodes) {
@@ -193,6 +206,8 @@ Result<StatusReport> read_status(Environment& env, const site::Topology& topolog
     }
     auto assessed = site::assess(topology, snapshot);
     StatusReport report{std::move(assessed.map), std::move(assessed.findings), all_nodes};
+    std::erase_if(report.findings,
+                  [&](const site::Finding& each) { return is_current_migration(each, snapshot); });
     report.map.seen_at = local_time(snapshot.now);
     if (all_nodes) {
         auto compared = compare_nodes(env, topology);

@@ -257,7 +257,7 @@ VmEntry vm_entry(const Vm& vm, const ClusterState& state, const Where& where) {
         entry.disabled = resource->disabled;
         entry.degraded = degraded_reason(*resource);
     }
-    if (resource != nullptr && resource->running.size() > 1) {
+    if (resource != nullptr && resource->running.size() > 1 && !resource->blocked) {
         entry.fault = resource->migrating ? "Migrating" : "seen on several nodes";
     }
     return entry;

@@ -1,0 +1,228 @@
+// `status --follow`: polls only what is cheap, and reads the full status after a change.
+#include <twinsite/base/text.hpp>
+#include <twinsite/config/topology_file.hpp>
+#include <twinsite/operations/inspection.hpp>
+#include <twinsite/operations/listings.hpp>
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <future>
+#include <nlohmann/json.hpp>
+
+namespace twinsite::operations {
+
+namespace {
+
+constexpr Milliseconds feed_poll_interval{250};
+constexpr Milliseconds feed_heartbeat_interval{2000};
+/// For the votes, the links and resyncs, which do not change the CIB.
+constexpr Milliseconds feed_probe_interval{5000};
+constexpr Milliseconds feed_refresh_interval{30'000};
+
+using ResyncPercent = std::map<std::string, std::int64_t>; ///< by LUN
+
+/// EVENTS is the output of "drbdsetup events2 --now --statistics".
+ResyncPercent resync_percent_in(std::string_view events) {
+    std::map<std::string, std::int64_t> size_kib;
+    std::map<std::string, std::int64_t> left_kib;
+    for (const std::string_view line : lines(events)) {
+        std::map<std::string, std::string> fields;
+        for (const std::string& word : split(line)) {
+            fields[word.substr(0, word.find(':'))] = word.substr(word.find(':') + 1);
+        }
+        const auto kib = [&](const char* name) {
+            return parse_integer(fields[name], 0, std::int64_t{1} << 44).value_or(0);
+        };
+        size_kib[fields["name"]] += kib("size");
+        if (fields["replication"].find("Sync") != std::string::npos) {
+            left_kib[fields["name"]] += kib("out-of-sync");
+        }
+    }
+    ResyncPercent percent;
+    for (const auto& [lun, left] : left_kib) {
+        if (const std::int64_t size = size_kib[lun]; size > 0) {
+            percent[lun] = 100 * std::max<std::int64_t>(size - left, 0) / size;
+        }
+    }
+    return percent;
+}
+
+/// Unprivileged users may be given the feed.
+std::string without_url_password(std::string url) {
+    const auto start = url.find("://");
+    const auto colon = start == std::string::npos ? start : url.find(':', start + 3);
+    if (const auto at = url.rfind('@'); at != std::string::npos && colon < at) {
+        url.erase(colon, at - colon);
+    }
+    return url;
+}
+
+/// The members of a status entry take precedence.
+template <typename Entries>
+void add_listed_members(Json& array, const site::SiteMap& map, const Entries& entries) {
+    for (std::size_t i = 0; i < entries.size(); ++i) {
+        Json merged = listed_json(map, entries[i]);
+        merged.update(array[i]);
+        array[i] = std::move(merged);
+    }
+}
+
+class StatusFeed {
+public:
+    explicit StatusFeed(Environment& env)
+        : env_(env) {}
+
+    /// Null if nothing has changed.
+    Result<Json> poll() {
+        // Read before the status, so that a change in between causes another refresh.
+        const std::string revision = TRY(env_.cluster.revision());
+        const bool edited = TRY(reload_topology());
+        if (next_probe_.passed(env_.clock)) {
+            next_probe_ = env_.deadline(feed_probe_interval);
+            votes_ = read_votes();
+            query_resyncs();
+        }
+        bool progressed = false;
+        if (query_.valid() && query_.wait_for(Milliseconds(0)) == std::future_status::ready) {
+            progressed = true;
+            resyncs_ = query_.get();
+        }
+        if (edited || seen_ != revision + votes_ || next_refresh_.passed(env_.clock)) {
+            TRY(refresh());
+            seen_ = revision + votes_;
+        } else if (!progressed) {
+            return Json();
+        }
+        Json document = document_;
+        for (Json& lun : document["luns"]) {
+            if (const auto found = resyncs_.find(lun["name"].get<std::string>());
+                found != resyncs_.end() && !resync_requests_.empty()) {
+                lun["resync_percent"] = found->second;
+            }
+        }
+        return document;
+    }
+
+    void invalidate() { next_refresh_ = env_.deadline(Milliseconds(0)); }
+
+private:
+    Result<bool> reload_topology() {
+        std::error_code unreadable;
+        const auto modified = std::filesystem::last_write_time(env_.topology_file, unreadable);
+        if (!unreadable && modified == modified_) {
+            return false;
+        }
+        auto loaded = TRY(config::load_topology(env_.topology_file));
+        if (!loaded.topology) {
+            return fail(ErrorKind::invalid_config,
+                        "the topology file is invalid; run \"twinsite check\" for details");
+        }
+        topology_ = *std::move(loaded.topology);
+        modified_ = modified;
+        constants_ = {{"node", env_.node},
+                      {"isolation", site::to_string(topology_.policy.isolation)},
+                      {"backup_to", without_url_password(topology_.backup.to)},
+                      {"capacity", to_json(CheckReport{{}, site::capacity(topology_)})["capacity"]},
+                      {"pdus", Json::array()}};
+        for (const site::Pdu& pdu : topology_.pdus) {
+            constants_["pdus"].push_back({{"name", pdu.name}, {"site", pdu.site}});
+        }
+        return true;
+    }
+
+    std::string read_votes() {
+        StatusReport report;
+        if (auto quorum = env_.cluster.quorum()) {
+            report.map.quorum = *std::move(quorum);
+        }
+        if (topology_.policy.isolation == site::Isolation::arbitrated) {
+            report.map.arbiter = env_.cluster.arbiter();
+        }
+        return to_json(report).dump(-1, ' ', false, Json::error_handler_t::replace);
+    }
+
+    /// In the background, because a node may be unreachable.
+    void query_resyncs() {
+        if (query_.valid()) {
+            return;
+        }
+        if (resync_requests_.empty()) {
+            resyncs_.clear();
+            return;
+        }
+        query_ = std::async(std::launch::async, [&remote = env_.remote, asked = resync_requests_] {
+            ResyncPercent all;
+            for (const auto& [node, answer] : remote.ask_each(asked, 3 * feed_probe_interval)) {
+                all.merge(resync_percent_in(answer ? answer->output.out : ""));
+            }
+            return all;
+        });
+    }
+
+    Status refresh() {
+        const StatusReport report = TRY(read_status(env_, topology_));
+        const site::SiteMap& map = report.map;
+        document_ = to_json(report);
+        document_.update(constants_);
+        document_["time"] = map.now;
+        document_["witness"] = without_url_password(map.witness);
+        add_listed_members(document_["nodes"], map, map.nodes);
+        add_listed_members(document_["luns"], map, map.luns);
+        add_listed_members(document_["vms"], map, map.vms);
+        resync_requests_.clear();
+        for (const site::LunEntry& lun : map.luns) {
+            for (const site::CopyEntry& copy : lun.copies) {
+                if (env_.cluster.acts() && !lun.promoted_on.empty() && copy.running &&
+                    copy.state != site::CopyState::good && copy.node != lun.promoted_on) {
+                    resync_requests_[lun.promoted_on].run = {
+                        .argv = {"drbdsetup", "events2", "--now", "--statistics", "all"},
+                        .input = {}};
+                }
+            }
+        }
+        next_refresh_ = env_.deadline(feed_refresh_interval);
+        return {};
+    }
+
+    Environment& env_;
+    site::Topology topology_;
+    std::optional<std::filesystem::file_time_type> modified_;
+    Json constants_; ///< the members that depend only on the topology
+    Json document_;
+    std::string votes_;
+    std::string seen_; ///< the revision and the votes of DOCUMENT_
+    Deadline next_probe_{env_.clock.now()};
+    Deadline next_refresh_{env_.clock.now()};
+    std::map<std::string, deploy::Errand> resync_requests_;
+    ResyncPercent resyncs_;
+    std::future<ResyncPercent> query_;
+};
+
+} // namespace
+
+void follow_status(Environment& env, const std::function<bool(const Json&)>& emit) {
+    StatusFeed feed(env);
+    for (Deadline heartbeat = env.deadline(feed_heartbeat_interval);;) {
+        auto polled = feed.poll();
+        Json line;
+        if (!polled) {
+            feed.invalidate();
+            line["error"] = {{"kind", to_string(polled.error().kind)},
+                             {"message", polled.error().message}};
+        } else if (!polled->is_null()) {
+            line = std::move(*polled);
+        } else if (heartbeat.passed(env.clock)) {
+            line["heartbeat"] = env.unix_time_ms() / 1000;
+        }
+        if (!line.is_null()) {
+            if (!emit(line)) {
+                return;
+            }
+            heartbeat = env.deadline(feed_heartbeat_interval);
+        }
+        env.clock.pause(polled ? feed_poll_interval : feed_heartbeat_interval);
+    }
+}
+
+} // namespace twinsite::operations
