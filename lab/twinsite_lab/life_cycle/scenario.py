@@ -98,7 +98,7 @@ def run(arguments: argparse.Namespace, lab_command: Callable[[list[str]], None])
             play(hosts, guest, [name for name in parts if name not in ("none", "restore")])
         if guest and "restore" in parts:
             boot(arguments, lab_command)
-            Recovery(BACKUPS).restore(guest)
+            Recovery(BACKUPS).restore(guest, cluster.prepare)
         print(f"\nPassed in {time.monotonic() - began:.0f} s.", flush=True)
     except LabError as error:
         traceback.print_exc()
