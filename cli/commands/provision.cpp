@@ -229,12 +229,12 @@ void add_provision_commands(Command& root) {
     sync.options.back().incidental = true;
 
     add_certificate_commands(root);
-    add_node_commands(root.command("node", "Add, replace or remove nodes"));
+    add_node_commands(root.command("node", "List, add, replace or remove nodes"));
     add_lun_commands(
-        root.command("lun", "Add, grow or remove a LUN, with its disks and its target"));
+        root.command("lun", "List, add, grow or remove LUNs, with their disks and targets"));
     add_volume_commands(
-        root.command("volume", "Add, grow or remove a volume while its LUN stays online"));
-    add_vm_commands(root.command("vm", "Add, correct or remove a VM"));
+        root.command("volume", "List, add, grow or remove volumes while their LUN stays online"));
+    add_vm_commands(root.command("vm", "List, create, change, start, stop or migrate VMs"));
 }
 
 } // namespace twinsite::cli
