@@ -228,7 +228,7 @@ EventResult one_node_resolves(Stage& stage) {
         script.run("rz1-b", "twinsite resolve blue --keep rz2 --yes --wait 90", seconds(150)));
     await_home(script, seconds(120));
     compare_blocks(script, "check-vm blau", "rz2-a");
-    compare_blocks(script, "check /dev/vg0/blue"); // the discarded replica
+    compare_blocks(script, "check /dev/vg0/blue 1048576"); // the discarded replica
     script.must_not_restart();
     return script.done();
 }
