@@ -1,9 +1,10 @@
-"""The contract of every changing command, on four mock nodes. The rows run in order, on one cluster."""
+"""The contract of every changing command, on four mock nodes. The rows of a table run in order, on one cluster."""
 
 import fcntl
 import json
 import re
 import subprocess
+import sys
 from collections.abc import Iterator
 from pathlib import Path
 from typing import Any, NamedTuple
@@ -13,9 +14,10 @@ class Row(NamedTuple):
     command: str
     arguments: str = ""
     locks: bool = True
-    # If set, it must fail with this text. The mocks cannot execute these commands; other tests do.
-    error: str = ""
+    error: str = ""  # if set, it must fail with this text
     setup: str = ""
+    proof: str = ""  # a shell line that succeeds afterwards
+    starts: bool = False  # nothing starts in a CIB file, so it ends with findings
 
 
 TOPOLOGY = Path("/etc/twinsite/topology.json")
@@ -42,6 +44,8 @@ ROWS = [
     Row("vm remove", "cyan --confirm cyan"),
     Row("vm add", "new --config /missing.xml --lun blue", error="missing.xml"),
     Row("vm fix", "rot", setup=DISK),
+    Row("vm set", "nobody --cpus 2", error="nobody"),
+    Row("vm import", "new /missing.ova --site rz1", locks=False, error="missing.ova"),
     Row("snapshot create", "rosa", locks=False, error="has no disk"),
     Row("snapshot remove", "rot old", error="there is no snapshot"),
     Row("snapshot rollback", "rot old", error="there is no snapshot"),
@@ -63,6 +67,67 @@ ROWS = [
     Row("alert test", locks=False, error="has no recipient"),
     Row("report", "/etc/passwd", locks=False, error="already exists"),
 ]
+SETTLE = "for _ in 1 2; do crm_simulate -x /cib.xml -S -O /next.xml >/dev/null; cp /next.xml /cib.xml; done"
+THIN_HOSTS = """for each in blkdiscard drbdadm drbdsetup ip lvchange lvcreate lvremove lvs modinfo vgs wipefs; do
+        ln -sf /files/thin-host /programs/$each
+    done
+    mount -t tmpfs mirrors /sys/block
+    for n in 0 1 2; do
+        mkdir /sys/block/drbd$n; echo 2048 >/sys/block/drbd$n/size; head -c 1M /dev/urandom >/dev/drbd$n
+    done; cp /dev/drbd0 /original"""
+STOP_ROT = f"crm_resource -r vm_rot --meta -p target-role -v Stopped >/dev/null; {SETTLE}"
+DAMAGE, RESTORED = "cp /dev/drbd2 /dev/drbd0", "cmp /original /dev/drbd0"
+MEMORY = "sed -i \"s,</name>,&<memory unit='MiB'>16</memory>,\" /etc/twinsite/vm/rot.xml"
+STORAGE_ROWS = [
+    Row("snapshot create", "rot old", locks=False, setup="\n".join((THIN_HOSTS, DISK, MEMORY, STOP_ROT))),
+    Row("snapshot rollback", "rot old", setup=DAMAGE, proof=RESTORED),
+    Row("snapshot remove", "rot old", proof="! ls /nodes/rz2-a/vg0 | grep old"),
+    Row("backup", "rot --to /tmp", locks=False),
+    Row("restore", "rot --from /tmp", setup=DAMAGE, proof=RESTORED),
+    Row("volume grow", "red/rosa --size 100M", proof="grep -q 262000 /sys/block/drbd1/size"),
+    Row("lun grow", "blue --size 100M", proof="grep -q 262000 /sys/block/drbd2/size"),
+    Row("lun add", "green --home rz1 --size 100M --ip 10.77.2.103", starts=True, proof="test -e /state/rz2-a/green"),
+    Row("lun remove", "green --confirm green", proof="! grep green /cib.xml"),
+    Row("clone", "rot copy --to red/rosa", setup="twinsite vm remove rosa --confirm rosa --yes >/dev/null", starts=True,
+        proof="cmp /original /dev/drbd1"),
+    Row("vm add", "new --like rot --lun red/rosa", setup="twinsite vm remove copy --confirm copy --yes >/dev/null", starts=True,
+        proof="grep -q vm_new /cib.xml"),
+]
+ALERT = """printf '#!/bin/sh\\ncat >/tmp/alert\\n' >/twinsite-alert; chmod 755 /twinsite-alert
+    cibadmin --modify --allow-create -o configuration -X '<configuration><alerts><alert id="a" path="/twinsite-alert">
+        <recipient id="r" value="root"/></alert></alerts></configuration>'"""
+REPORT = """printf '#!/bin/bash\\nmkdir "${*: -1}"\\n' >/programs/crm_report; chmod +x /programs/crm_report
+    ln -s /bin/true /programs/dmesg"""
+TLS = f"sed -i 's/\"tcp\"/\"tls\"/' {TOPOLOGY}"
+NEW_NODES = """for n in 1 2; do
+        mkdir -p /nodes/rz$n-c/{drbd.d,twinsite,corosync,vg0}
+        cibadmin -C -o nodes -X "<node id='$((n + 4))' uname='rz$n-c'/>"
+        cibadmin -C -o status -X "<node_state id='$((n + 4))' uname='rz$n-c' in_ccm='true' crmd='online'
+            join='member' expected='member'/>"
+    done"""
+LOSE_RZ2 = """crm_simulate -x /cib.xml -f rz2-a -f rz2-b -f rz2-c -O /next.xml >/dev/null; cp /next.xml /cib.xml
+    ln -s /bin/true /programs/stonith_admin; ln -s /bin/true /programs/attrd_updater"""
+UNDEPLOY = """rm /programs/corosync-cmapctl {/etc,/nodes/*}/corosync/corosync.conf
+    printf '10.77.2.11 rz1-a\\n10.77.2.21 rz2-a\\n' >>/etc/hosts"""
+DRBD_MODULE = """mkdir -p /tmp/proc/self; echo 'version: 8.4.11 (api:1/proto:86-101)' >/tmp/proc/drbd
+    printf 'ASAN_OPTIONS=detect_leaks=0\\0' >/tmp/proc/self/environ; mount --bind /tmp/proc /proc"""
+HOST_ROWS = [
+    Row("alert test", locks=False, setup=f"{THIN_HOSTS}\n{ALERT}", proof="grep -q recipient=root /tmp/alert"),
+    Row("report", "/report.tar.gz", locks=False, setup=REPORT, proof="tar -tf /report.tar.gz | grep -q rz2-b/status.txt"),
+    Row("node replace", "rz2-b", setup="rm -r /nodes/rz2-b/twinsite/*",
+        proof=f"cmp {TOPOLOGY} /nodes/rz2-b/twinsite/topology.json"),
+    Row("node add", " ".join(f"rz{n}-c like=rz{n}-b addr=10.77.1.{n}3 addr=10.77.2.{n}3 outlet=pdu-rz{n}:5" for n in (1, 2)),
+        setup=NEW_NODES, proof="grep -q rz1-c /nodes/rz2-c/corosync/corosync.conf"),
+    Row("certificate renew", setup=TLS, proof="test -s /etc/pki/libvirt/servercert.pem"),
+    Row("go-live", "rz1 --force", locks=False, setup=LOSE_RZ2),
+    Row("init", "--topology /new.json --fence-user u --fence-secret-file /etc/twinsite/pdu-rz1.secret " + " ".join(
+        f"--site rz{n}=rz{n}-a --pdu rz{n}=10.77.1.3{n} --outlet rz{n}-a=1 --lun-ip rz{n}=10.77.2.10{n}" for n in (1, 2)),
+        locks=False, setup=UNDEPLOY, proof="grep -q vg0 /new.json"),
+    Row("resolve", "red --keep rz1", locks=False, setup=DRBD_MODULE,
+        proof="grep -q discard /state/rz2-a/connected && grep -qv discard /state/rz1-a/connected"),
+]
+TABLES = {"cluster": ROWS, "storage": STORAGE_ROWS, "hosts": HOST_ROWS}
+IMMEDIATE = {"init", "backup", "snapshot create", "alert test", "report"}
 
 
 def twinsite(line: str) -> subprocess.CompletedProcess[str]:
@@ -90,36 +155,44 @@ def state() -> list[str]:
     return [Path(file).read_text() for file in (str(TOPOLOGY), "/cib.xml", "/log")]
 
 
+def while_locked(row: Row) -> tuple[int, Any]:
+    with open("/nodes/rz2-a/twinsite/topology.json.lock" if row.command != "history" else f"{TOPOLOGY}.lock", "w") as lock:
+        fcntl.flock(lock, fcntl.LOCK_EX)
+        return as_json(f"{row.command} {row.arguments} --yes")
+
+
 def check(row: Row) -> None:
     line = f"{row.command} {row.arguments}"
     subprocess.run(["bash", "-ec", row.setup], check=True)
     before = state()
-    with open("/nodes/rz2-a/twinsite/topology.json.lock" if row.command != "history" else f"{TOPOLOGY}.lock", "w") as lock:
-        fcntl.flock(lock, fcntl.LOCK_EX)
-        locked_code, locked = as_json(line + " --yes")
-    assert ("another twinsite command" in locked["error"]["message"]) == row.locks, locked
-    assert locked_code == 1 or not row.locks, locked_code
+    if row.locks or row.error:
+        locked_code, locked = while_locked(row)
+        assert ("another twinsite command" in locked["error"]["message"]) == row.locks, locked
+        assert locked_code == 1 or not row.locks, locked_code
     code, preview = as_json(line + " --dry-run")
-    text = twinsite(line)
+    immediate = row.command in IMMEDIATE and not row.error
+    text = twinsite(line + " --dry-run" * immediate)
     assert state() == before and preview["applied"] is False and not preview["started"], preview
     if row.error:
         assert row.error in text.stderr and preview["error"]["message"] in text.stderr, text.stderr
         assert code == text.returncode != 0, (code, text.returncode)
         return
-    assert (code, text.returncode) == (0, 0 if row.command == "balance" else 1), (code, text)
+    assert (code, text.returncode) == (0, 0 if immediate or row.command == "balance" else 1), (code, text)
     assert text.stdout.count("[DESTRUCTIVE]") == sum(step["destructive"] for step in preview["steps"]), text.stdout
-    code, done = as_json(line + " --yes")
-    assert code == 0 and done["applied"] is True, (code, done.get("error"), done.get("findings"))
+    code, done = as_json(line + " --yes") if row.locks else while_locked(row)
+    assert code == int(row.starts) and done["applied"] is True, (code, done.get("error"), done.get("findings"))
     assert done["steps"] == [step | {"state": "done"} for step in preview["steps"]], (done["steps"], preview["steps"])
     assert done["started"] == [(step["node"], step["step"]) for step in preview["steps"]], done["started"]
+    assert subprocess.run(["bash", "-ec", row.proof]).returncode == 0, row.proof
 
 
 def main() -> int:
-    failures = [f"{command} has no row" for command in set(changing_commands()) - {row.command for row in ROWS}]
-    for row in ROWS:
+    covered = {row.command for table in TABLES.values() for row in table}
+    failures = [f"{command} has no row" for command in set(changing_commands()) - covered] if sys.argv[1] == "cluster" else []
+    for row in TABLES[sys.argv[1]]:
         try:
             check(row)
-        except (AssertionError, KeyError, ValueError) as problem:
+        except (AssertionError, KeyError, ValueError, subprocess.SubprocessError) as problem:
             failures.append(f"{row.command} {row.arguments}: {problem!r}")
     print(*failures, sep="\n")
     return 1 if failures else 0

@@ -30,7 +30,8 @@ protected:
         }
         for (const char* file :
              {"tests/contract/volumes/a-program", "tests/contract/volumes/four-nodes",
-              "tests/contract/cli_operations/commands.py", "lab/config/volumes.json"}) {
+              "tests/contract/cli_operations/commands.py",
+              "tests/contract/cli_operations/thin-host", "lab/config/volumes.json"}) {
             copy(std::filesystem::path(TWINSITE_SOURCE_DIR) / file, scratch.path());
         }
     }
@@ -43,7 +44,43 @@ protected:
 };
 
 TEST_F(Operations, every_changing_command_keeps_the_contract) {
-    succeeds("python3 /files/commands.py");
+    succeeds("python3 /files/commands.py cluster");
+}
+
+TEST_F(Operations, storage_commands_keep_the_contract) {
+    succeeds("python3 /files/commands.py storage");
+}
+
+TEST_F(Operations, host_commands_keep_the_contract) {
+    succeeds("python3 /files/commands.py hosts");
+}
+
+TEST_F(Operations, connections_are_reused_and_replaced_without_repeating_a_request) {
+    EXPECT_EQ(succeeds(R"sh(
+mkdir /first; PATH=/first:$PATH
+cat >/first/ssh <<'END'
+#!/bin/bash
+echo "$*" >>/connections
+[[ -e /earlier-release && $* == *--stream ]] && exit 2
+[[ $* == *rz2-b*--stream ]] && echo $$ >/stream
+exec /programs/ssh "$@"
+END
+cat >/first/lvchange <<'END'
+#!/bin/bash
+[[ $HOSTNAME != rz1-a || ! -e /disconnect ]] || kill "$(</stream)"
+END
+printf '#!/bin/sh\necho ran >>/runs; kill $PPID\n' >/first/upgrade
+chmod +x /first/*
+touch /disconnect
+twinsite volume add red/data --size 100M --yes >/dev/null
+grep -c rz2-a /connections; grep -c rz2-b /connections
+twinsite maintain --each upgrade --nodes rz2-b --wait 5 --yes >/dev/null 2>&1 || cat /runs
+touch /earlier-release; : >/connections; echo >>/etc/twinsite/topology.json
+twinsite sync --yes >/dev/null
+cmp {/etc,/nodes/rz2-a}/twinsite/topology.json
+grep -c 'rz2-a.*--stream' /connections
+)sh"),
+              "2\n4\nran\n1\n");
 }
 
 TEST_F(Operations, a_killed_command_is_shown_and_continues_with_reordered_options) {
