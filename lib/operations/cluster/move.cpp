@@ -1,5 +1,6 @@
 #include <twinsite/config/topology_file.hpp>
 #include <twinsite/operations/cluster_requests.hpp>
+#include <twinsite/operations/kept_hosts.hpp>
 #include <twinsite/operations/live.hpp>
 #include <twinsite/operations/prediction.hpp>
 #include <twinsite/operations/provision.hpp>
@@ -16,6 +17,16 @@ namespace twinsite::operations {
 
 namespace {
 
+Result<site::Topology> parse_moved_topology(const std::string& text) {
+    auto parsed = TRY(config::parse_topology(text));
+    if (!parsed.topology) {
+        return fail(ErrorKind::invalid_config,
+                    fmt::format("with the new home the topology is not valid: {}: {}",
+                                parsed.findings.front().where, parsed.findings.front().problem));
+    }
+    return *std::move(parsed.topology);
+}
+
 /// TEXT with the new home sites. A preferred host in the old site is removed.
 Result<std::string> text_with_homes(std::string text, const site::HomeChange& change) {
     for (const auto& [section, names] :
@@ -27,13 +38,7 @@ Result<std::string> text_with_homes(std::string text, const site::HomeChange& ch
             text = moved == text ? moved : config::remove_member(moved, path).value_or(moved);
         }
     }
-    const auto parsed = TRY(config::parse_topology(text));
-    if (!parsed.topology) {
-        return fail(ErrorKind::invalid_config,
-                    fmt::format("with the new home the topology is not valid: {}: {}",
-                                parsed.findings.front().where, parsed.findings.front().problem));
-    }
-    return text;
+    return parse_moved_topology(text).map([&](const site::Topology&) { return text; });
 }
 
 Status check_moved_topology(const site::Topology& moved) {
@@ -43,11 +48,9 @@ Status check_moved_topology(const site::Topology& moved) {
 }
 
 /// Reads the file again, because it may have been edited while the cluster was waited for.
-Status store_homes(Environment& env, const site::HomeChange& change, bool distribute) {
-    const Status stored =
-        read_topology_text(env)
-            .and_then([&](const std::string& text) { return text_with_homes(text, change); })
-            .and_then([&](const std::string& text) { return write_topology(env, text); });
+Status store_homes(Environment& env, const Edit& edit, bool distribute) {
+    const Status stored = read_topology_text(env).and_then(edit).and_then(
+        [&](const std::string& text) { return write_topology(env, text); });
     if (!stored) {
         return fail(
             stored.error().in("the home site was changed in the cluster, but not in the topology "
@@ -93,8 +96,11 @@ Result<Plan> plan(Environment& env, const MoveRequest& request) {
     const auto change = TRY(
         found || found.error().kind == ErrorKind::conflict ? found : bad_request(found.error()));
     const std::string text = TRY(read_topology_text(env));
-    const bool edits = TRY(text_with_homes(text, change)) != text;
-    const site::Topology moved = site::with_homes(topology, change);
+    const Edit edit = keeping_hosts(
+        env, [change](const std::string& old) { return text_with_homes(old, change); });
+    const std::string edited = TRY(edit(text));
+    const bool edits = edited != text;
+    const site::Topology moved = TRY(parse_moved_topology(edited));
     TRY(check_moved_topology(moved));
     const bool distribute = env.cluster.acts() && topology.node(env.node) != nullptr &&
                             env.topology_file == env.path(default_topology_file);
@@ -113,11 +119,10 @@ Result<Plan> plan(Environment& env, const MoveRequest& request) {
             "The cluster already has the new home site; {} would be changed.", env.topology_file));
     }
     if (edits) {
-        result.add(
-            {.node = env.node,
-             .name = "update " + env.topology_file,
-             .run = [&env, change, distribute] { return store_homes(env, change, distribute); },
-             .quiet = true});
+        result.add({.node = env.node,
+                    .name = "update " + env.topology_file,
+                    .run = [&env, edit, distribute] { return store_homes(env, edit, distribute); },
+                    .quiet = true});
     }
     if (distribute && (edits || env.checkpoint.resumed)) {
         result.add({.name = "copy the topology to the other nodes",

@@ -2,8 +2,10 @@
 #include <twinsite/base/file.hpp>
 #include <twinsite/config/topology_file.hpp>
 #include <twinsite/operations/edited_topology.hpp>
+#include <twinsite/operations/kept_hosts.hpp>
 #include <twinsite/operations/machines.hpp>
 #include <twinsite/site/check.hpp>
+#include <twinsite/site/move.hpp>
 
 #include <fmt/format.h>
 
@@ -43,6 +45,36 @@ Edit in_sequence(std::vector<Edit> edits) {
         }
         return text;
     };
+}
+
+Edit keeping_hosts(Environment& env, Edit edit) {
+    const auto reported = std::make_shared<bool>(false);
+    return
+        [&env, edit = std::move(edit), reported](const std::string& text) -> Result<std::string> {
+            std::string edited = TRY(edit(text));
+            const auto before = TRY(config::parse_topology(text)).topology;
+            const auto after = TRY(config::parse_topology(edited)).topology;
+            if (!before || !after) {
+                return edited;
+            }
+            const site::Topology kept = site::with_hosts_kept(*before, *after);
+            std::vector<config::MemberEdit> hosts;
+            for (std::size_t i = 0; i < kept.vms.size(); ++i) {
+                if (const site::Vm& vm = kept.vms[i]; vm.host != after->vms[i].host) {
+                    hosts.push_back({{"vms", vm.name, "host"}, fmt::format("\"{}\"", vm.host)});
+                }
+            }
+            const std::size_t errors = hosts.empty() ? 0 : topology_errors(kept).size();
+            if (hosts.empty() || (errors > 0 && errors > topology_errors(*after).size())) {
+                return edited;
+            }
+            if (!std::exchange(*reported, true)) {
+                env.reporter.note(fmt::format(
+                    "To avoid needless migrations, this sets \"host\" for {} VM{} in the topology.",
+                    hosts.size(), hosts.size() == 1 ? "" : "s"));
+            }
+            return config::edit_members(edited, hosts);
+        };
 }
 
 Result<EditedTopology> edit_topology(const Environment& env, const Edit& edit) {

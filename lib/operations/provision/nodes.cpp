@@ -2,6 +2,7 @@
 #include "lib/operations/provision/stages.hpp"
 
 #include <twinsite/config/topology_file.hpp>
+#include <twinsite/operations/kept_hosts.hpp>
 #include <twinsite/operations/live.hpp>
 #include <twinsite/operations/rolling.hpp>
 #include <twinsite/site/drain.hpp>
@@ -100,7 +101,8 @@ Result<Plan> plan_departure(Environment& env, const site::Topology& topology,
         }
     }
     members.append(
-        TRY(plan_removal(env, topology, removing_nodes(topology, names), std::move(remote_nodes))));
+        TRY(plan_removal(env, topology, keeping_hosts(env, removing_nodes(topology, names)),
+                         std::move(remote_nodes))));
     const ChangeOptions options{.wait = env.options.wait.value_or(std::chrono::minutes(10))};
     Plan result =
         TRY(known.empty() ? Plan() : plan_drain(env, topology, known, Service::none, options));

@@ -6,6 +6,7 @@
 #include <twinsite/operations/disks/running_copies.hpp>
 #include <twinsite/operations/disks/space.hpp>
 #include <twinsite/operations/disks/unused.hpp>
+#include <twinsite/operations/kept_hosts.hpp>
 
 #include <fmt/format.h>
 
@@ -151,7 +152,10 @@ Result<Plan> plan(Environment& env, const RemoveVmRequest& request) {
     if (is_continued(env, !find_vm(topology, request.name))) {
         return finish_removal(env);
     }
-    return plan_removal(env, topology, removing_vm(topology, request.name));
+    if (const auto vm = find_vm(topology, request.name); !vm) {
+        return fail(ErrorKind::not_found, vm.error().message);
+    }
+    return plan_removal(env, topology, keeping_hosts(env, removing_vm(topology, request.name)));
 }
 
 Result<Plan> plan(Environment& env, const RemoveLunRequest& request) {

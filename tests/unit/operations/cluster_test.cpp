@@ -154,6 +154,25 @@ TEST(ClusterContract, move) {
     expect_cluster_contract(MoveRequest{"lun", "red", "rz2"});
 }
 
+TEST(Move, leaves_other_vms_on_their_hosts) {
+    ClusterModel model;
+    Json topology = Json::parse(testing::example_text(), nullptr, true, true);
+    topology["vms"].erase("rosa");
+    ASSERT_TRUE(write_note(model.env.topology_file, topology.dump(2)));
+    ASSERT_EQ(model.error_of(ApplyRequest{}), "");
+    const auto host_of = [&](const std::string& vm) {
+        const site::Xml* constraint = model.cluster.cib.ensure("configuration")
+                                          .ensure("constraints")
+                                          .child_with_id("twinsite-host-vm_" + vm);
+        return std::string(constraint == nullptr ? "" : constraint->get("node"));
+    };
+    ASSERT_EQ(host_of("blau") + " " + host_of("cyan"), "rz2-a rz2-b");
+    EXPECT_EQ(model.error_of(MoveRequest{"lun", "red", "rz2"}), "");
+    EXPECT_EQ(host_of("blau") + " " + host_of("cyan"), "rz2-a rz2-b");
+    EXPECT_THAT(host_of("rot"), HasSubstr("rz2"));
+    EXPECT_EQ(model.execute(make_operation("apply", ApplyRequest{})).applied, false);
+}
+
 TEST(ClusterContract, balance) {
     expect_cluster_contract(BalanceRequest{0}, [](ClusterModel& model) {
         Json topology = Json::parse(testing::example_text(), nullptr, true, true);
