@@ -212,13 +212,18 @@ private:
         return false;
     }
 
-    void report_disabled(const std::string& name, const std::string& where, const std::string& id) {
+    void report_disabled(const std::string& name, const std::string& where, const std::string& id,
+                         const Vm* vm = nullptr) {
+        const bool has_policy =
+            vm != nullptr && !(vm->restart_on_failure && vm->restart_on_shutdown);
         findings_.push_back(
             {"resource-disabled", Severity::notice, where,
-             fmt::format("{} was disabled by an administrator", name),
+             fmt::format("{} was disabled by an administrator{}", name,
+                         has_policy ? " or by its restart policy" : ""),
              property_is_true(state_, "stop-all-resources")
                  ? "To start it, run \"pcs property set stop-all-resources=false\"."
-                 : fmt::format("To start it, run \"pcs resource enable {}\".", id)});
+             : vm != nullptr ? fmt::format("To start it, run \"twinsite vm start {} --yes\".", name)
+                             : fmt::format("To start it, run \"pcs resource enable {}\".", id)});
     }
 
     std::string report_unknown(const std::string& name, const std::string& where,
@@ -347,7 +352,7 @@ private:
         if (vm.place == Place::unknown) {
             vm.outage = report_unknown(name, id, vm.node);
         } else if (vm.disabled && !resource.failed) {
-            report_disabled(name, id, id);
+            report_disabled(name, id, id, vm.vm);
         } else if (const auto cause = vm.node.empty() ? stopped_cause(*vm.vm, resource)
                                                       : interrupted_cause(resource, vm.node)) {
             vm.outage = fmt::format("{} is down: {}", name, cause->text);

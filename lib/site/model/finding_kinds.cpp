@@ -197,7 +197,7 @@ constexpr auto kinds = std::to_array<FindingKind>({
      "The topology was not applied, or the resource was deleted.", "Run \"twinsite apply\"."},
     {"resource-disabled", cluster, "A VM or LUN is disabled",
      "An administrator has set its target-role, or stop-all-resources.",
-     "To start it, run \"pcs resource enable RESOURCE\"."},
+     "To start it, run \"twinsite vm start VM\" or \"pcs resource enable RESOURCE\"."},
     {"vm-paused", cluster, "A VM is paused on purpose",
      "An administrator has suspended it, or libvirt is saving it.",
      "To continue it, run \"virsh resume\"."},

@@ -133,7 +133,7 @@ class Rules(unittest.TestCase):
         live = json.loads(twinsite("--json", "whatif", "--live", "--fail", "node:rz1-a", check=False))
         self.assertEqual((live["failed_nodes"], live["vms_down"]), (["rz1-a"], ["rot"]))
         self.assertEqual([vm["fate"] for vm in live["vms"]], ["stops", "migrates", "stays", "stays"])
-        self.assertEqual([(lun["fate"], lun["promoted_on"]) for lun in live["luns"]], [("moves", ["rz2-a"]), ("stays", ["rz2-a"])])
+        self.assertEqual([(lun["fate"], *lun["promoted_on"]) for lun in live["luns"]], [("moves", "rz2-a"), ("stays", "rz2-a")])
 
 
 class ManualMoves(unittest.TestCase):
