@@ -4,6 +4,7 @@
 
 #include <twinsite/base/file.hpp>
 #include <twinsite/base/text.hpp>
+#include <twinsite/operations/kept_hosts.hpp>
 #include <twinsite/site/domain.hpp>
 #include <twinsite/site/ids.hpp>
 
@@ -130,7 +131,7 @@ Status release_unused(Environment& env, const VmChange& change) {
                                       "release it with: twinsite vm set {0}{1} --yes",
                                       vm.name, held));
     }
-    const Edit edit = replacing_vm_entry(vm, sizes, disks);
+    const Edit edit = keeping_hosts(env, replacing_vm_entry(vm, sizes, disks));
     const site::Topology after = TRY(edit_topology(env, edit)).topology;
     if (after == before) {
         return {};
@@ -299,7 +300,7 @@ Result<Plan> plan(Environment& env, const SetVmRequest& request) {
     change->storage = topology;
     TRY(observe_vm_to_change(env, request.name, *change));
     TRY(design_vm_change(env, request, *change));
-    const Edit reserve = TRY(reserving_for(*change));
+    const Edit reserve = keeping_hosts(env, TRY(reserving_for(*change)));
     const EditedTopology target = TRY(admit_capacity(env, topology, reserve, request.overcommit));
     TRY(admit_domain(env, target.topology, *change));
 
