@@ -20,3 +20,4 @@ foreach(service load metrics site-map)
 endforeach()
 install(FILES ${PROJECT_SOURCE_DIR}/share/completion/twinsite
         DESTINATION ${CMAKE_INSTALL_DATADIR}/bash-completion/completions)
+install(PROGRAMS ${PROJECT_SOURCE_DIR}/share/nut/nut-hook DESTINATION ${CMAKE_INSTALL_LIBEXECDIR}/twinsite)

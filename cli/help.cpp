@@ -83,6 +83,9 @@ constexpr auto help_entries = std::to_array<HelpEntry>({
     {task_hosts, "drain", "node rz1-b --yes --wait 600"},
     {task_hosts, "undrain", "node rz1-b --yes"},
     {task_hosts, "maintain", "--reboot --nodes rz2-a,rz2-b --yes"},
+    {task_hosts, "shutdown", "site rz2 --yes"},
+    {task_hosts, "startup", "all --yes"},
+    {task_hosts, "ups", "ups@192.0.2.5 --dry-run"},
     {task_hosts, "node list", "--pools"},
     {task_hosts, "node add",
      "rz1-c like=rz1-b addr=10.77.1.13 outlet=pdu-rz1:5 \\\n"

@@ -40,7 +40,10 @@ ShutdownStages shutdown_stages(const Topology& topology, const Xml& cib);
 
 /// Keeps RESOURCES stopped with constraints, which leave the administrator's target-role alone.
 void hold_stopped(Xml& cib, const std::vector<std::string>& resources);
-/// Removes these constraints, except those of KEPT.
+/// Turns off startup fencing if a remote node was disconnected by an earlier shutdown of its site.
+/// All resources must be held.
+void protect_disconnected_nodes(Xml& cib, const Topology& topology);
+/// Undoes both, except for the resources in KEPT.
 void release_held(Xml& cib, const std::vector<std::string>& kept = {});
 
 /// The primitives in RESOURCES that are active, or being started. They point into STATE.

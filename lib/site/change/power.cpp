@@ -14,6 +14,8 @@ namespace twinsite::site {
 
 namespace {
 
+constexpr const char* shutdown_options_id = "twinsite-shutdown-options";
+
 const Xml& power_cib_section(const Xml& cib, std::string_view name) {
     static const Xml empty;
     const Xml* configuration = cib.child("configuration");
@@ -123,7 +125,23 @@ void hold_stopped(Xml& cib, const std::vector<std::string>& resources) {
     }
 }
 
+void protect_disconnected_nodes(Xml& cib, const Topology& topology) {
+    const bool needed = std::ranges::any_of(topology.nodes, [&](const Node& node) {
+        return node.remote && power_attribute(cib, node.name, drained_by_attribute) == "shutdown";
+    });
+    Xml& options = cib.ensure("configuration").ensure("crm_config");
+    if (const std::string id = shutdown_options_id;
+        needed && options.child_with_id(id) == nullptr) {
+        options.add({"cluster_property_set", {{"id", id}}, {}})
+            .add({"nvpair",
+                  {{"id", id + "-pair"}, {"name", "startup-fencing"}, {"value", "false"}},
+                  {}});
+    }
+}
+
 void release_held(Xml& cib, const std::vector<std::string>& kept) {
+    std::erase_if(cib.ensure("configuration").ensure("crm_config").children,
+                  [](const Xml& set) { return set.get("id") == shutdown_options_id; });
     std::erase_if(cib.ensure("configuration").ensure("constraints").children, [&](const Xml& each) {
         return each.get("id") == shutdown_ban_id(each.get("rsc")) &&
                std::ranges::count(kept, each.get("rsc")) == 0;
