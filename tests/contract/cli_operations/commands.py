@@ -44,6 +44,10 @@ ROWS = [
     Row("vm remove", "cyan --confirm cyan"),
     Row("vm add", "new --config /missing.xml --lun blue", error="missing.xml"),
     Row("vm fix", "rot", setup=DISK),
+    Row("vm restart", "nobody", error="there is no VM"),
+    Row("shutdown", "site rz3", error="there is no site"),
+    Row("startup", "site rz3", error="there is no site"),
+    Row("ups", error="specify the site's UPS"),
     Row("vm set", "nobody --cpus 2", error="nobody"),
     Row("vm import", "new /missing.ova --site rz1", locks=False, error="missing.ova"),
     Row("snapshot create", "rosa", locks=False, error="has no disk"),
@@ -76,6 +80,7 @@ THIN_HOSTS = """for each in blkdiscard drbdadm drbdsetup ip lvchange lvcreate lv
         mkdir /sys/block/drbd$n; echo 2048 >/sys/block/drbd$n/size; head -c 1M /dev/urandom >/dev/drbd$n
     done; cp /dev/drbd0 /original"""
 STOP_ROT = f"crm_resource -r vm_rot --meta -p target-role -v Stopped >/dev/null; {SETTLE}"
+REMOVE = "twinsite vm remove {0} --confirm {0} --yes >/dev/null; " + SETTLE
 DAMAGE, RESTORED = "cp /dev/drbd2 /dev/drbd0", "cmp /original /dev/drbd0"
 MEMORY = "sed -i \"s,</name>,&<memory unit='MiB'>16</memory>,\" /etc/twinsite/vm/rot.xml"
 STORAGE_ROWS = [
@@ -88,10 +93,11 @@ STORAGE_ROWS = [
     Row("lun grow", "blue --size 100M", proof="grep -q 262000 /sys/block/drbd2/size"),
     Row("lun add", "green --home rz1 --size 100M --ip 10.77.2.103", starts=True, proof="test -e /state/rz2-a/green"),
     Row("lun remove", "green --confirm green", proof="! grep green /cib.xml"),
-    Row("clone", "rot copy --to red/rosa", setup="twinsite vm remove rosa --confirm rosa --yes >/dev/null", starts=True,
+    Row("clone", "rot copy --to red/rosa", setup=REMOVE.format("rosa"), starts=True,
         proof="cmp /original /dev/drbd1"),
-    Row("vm add", "new --like rot --lun red/rosa", setup="twinsite vm remove copy --confirm copy --yes >/dev/null", starts=True,
+    Row("vm add", "new --like rot --lun red/rosa", setup=REMOVE.format("copy"), starts=True,
         proof="grep -q vm_new /cib.xml"),
+    Row("vm set", "rot --cpus 2", setup=SETTLE, proof="grep -q '>2</vcpu' /nodes/rz2-b/twinsite/vm/rot.xml"),
 ]
 ALERT = """printf '#!/bin/sh\\ncat >/tmp/alert\\n' >/twinsite-alert; chmod 755 /twinsite-alert
     cibadmin --modify --allow-create -o configuration -X '<configuration><alerts><alert id="a" path="/twinsite-alert">
@@ -118,6 +124,9 @@ HOST_ROWS = [
         proof=f"cmp {TOPOLOGY} /nodes/rz2-b/twinsite/topology.json"),
     Row("node add", " ".join(f"rz{n}-c like=rz{n}-b addr=10.77.1.{n}3 addr=10.77.2.{n}3 outlet=pdu-rz{n}:5" for n in (1, 2)),
         setup=NEW_NODES, proof="grep -q rz1-c /nodes/rz2-c/corosync/corosync.conf"),
+    Row("vm migrate", "rot --to rz1-b"),
+    Row("vm stop", "rosa", proof="grep -q Stopped /cib.xml"),
+    Row("vm start", "rosa", setup=SETTLE, proof="! grep Stopped /cib.xml"),
     Row("certificate renew", setup=TLS, proof="test -s /etc/pki/libvirt/servercert.pem"),
     Row("go-live", "rz1 --force", locks=False, setup=LOSE_RZ2),
     Row("init", "--topology /new.json --fence-user u --fence-secret-file /etc/twinsite/pdu-rz1.secret " + " ".join(
