@@ -1,0 +1,43 @@
+// Snapshots and backups of a VM.
+
+/** @import { Change, Field } from "./change.js" */
+
+/** @type {Field} */
+const NO_FREEZE = { label: "Do not freeze the guest's file systems", option: "--no-freeze", flag: true };
+
+/** @param {Vm} vm @returns {Change} */
+export const takeSnapshot = ({ name }) => ({
+    verb: "Take snapshot", title: `Take a snapshot of ${name}`, subject: name, args: ["snapshot", "create", `vm:${name}`],
+    fields: [{ label: "Snapshot name", help: "Default: the date and time" }, NO_FREEZE],
+});
+
+/** @param {Vm} vm @param {Snapshot} snapshot @returns {Change} */
+export const rollBack = ({ name }, snapshot) => ({
+    verb: "Roll back", title: `Roll back ${name} to ${snapshot.name}`, subject: name, destructive: true,
+    args: ["snapshot", "rollback", snapshot.of, snapshot.name],
+});
+
+/** @param {Snapshot} snapshot @returns {Change} */
+export const deleteSnapshot = ({ of, name }) => ({
+    verb: "Delete", title: `Delete snapshot ${name}`, subject: name, destructive: true, args: ["snapshot", "remove", of, name],
+});
+
+/** @param {Vm} vm @param {string} store @returns {Change} */
+export const backUp = ({ name }, store) => ({
+    verb: "Back up", title: `Back up ${name}`, subject: name, args: ["backup", `vm:${name}`, `--to=${store}`],
+    fields: [
+        { label: "Bandwidth limit", option: "--bandwidth", help: "Per second, such as 50M. Default: none" },
+        { label: "Read all data instead of the changes", option: "--full", flag: true },
+        NO_FREEZE,
+    ],
+});
+
+/** @param {Vm} vm @param {string} store @param {Backup} backup @returns {Change} */
+export const restore = ({ name }, store, { backup, disks }) => ({
+    verb: "Restore", title: `Restore ${name} from backup ${backup}`, subject: name, destructive: true,
+    args: ["restore", `vm:${name}`, `--from=${store}`, `--backup=${backup}`],
+    fields: disks.map(disk => ({
+        label: `Destination of ${disk.name}`, option: "--to",
+        help: "An unused LUN/VOLUME or a file. Leave empty to overwrite the disk of the stopped VM",
+    })),
+});

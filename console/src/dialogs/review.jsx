@@ -1,0 +1,82 @@
+// The second page of a change: its plan, its command and the confirmation.
+import { useEffect, useRef, useState } from "react";
+
+import { useQuery } from "../data/query.js";
+import { startTask } from "../data/tasks.js";
+import { Findings } from "../ui/findings.jsx";
+import { commandLine } from "../ui/format.js";
+import { Alert, State } from "../ui/indicators.jsx";
+import { Input } from "./form.jsx";
+
+/** @param {{plan: Plan}} props */
+function PlanDetails({ plan: { steps = [], messages = [], warnings = [], preflight = [], findings } }) {
+    const checks = preflight.filter(check => check.verdict !== "ok").map(check => `${check.node}: ${check.text}`);
+    return (
+        <>
+            {[...warnings, ...checks].map((text, index) => <Alert key={index} tone="warning" title={text} />)}
+            <Findings findings={findings} />
+            {steps.length > 0 &&
+                <ol className="steps" aria-label="Steps">
+                    {steps.map((step, index) => (
+                        <li key={index}>
+                            {step.node && `${step.node}: `}{step.step}{" "}
+                            {step.destructive && <State tone="bad" label="Destructive" />}
+                            {step.state === "skipped" && <State tone="good" label="Already done" />}
+                            <small>{step.would.join("\n")}</small>
+                        </li>
+                    ))}
+                </ol>}
+            {messages.length > 0 && <pre tabIndex={0}>{messages.join("\n")}</pre>}
+        </>
+    );
+}
+
+/**
+ * @param {object} props
+ * @param {import("../changes/change.js").Change & {subject: string}} props.change with all its arguments
+ * @param {(id: string) => void} props.onStarted
+ * @param {() => void} [props.onBack]
+ * @param {() => void} props.onClose
+ */
+export function Review({ change, onStarted, onBack, onClose }) {
+    /** @type {import("../data/query.js").Answer<Plan>} */
+    const plan = useQuery([...change.args, "--dry-run"]);
+    const [typed, setTyped] = useState("");
+    const [launch, setLaunch] = useState({ busy: false, error: "" });
+    const heading = useRef(/** @type {HTMLHeadingElement | null} */ (null));
+    useEffect(() => heading.current?.focus(), []);
+    const args = [...change.args, "--yes"];
+    const steps = plan.error ? undefined : plan.data?.steps;
+    const destructive = change.destructive || args.includes("--allow-restarts") || steps?.some(step => step.destructive);
+    const ready = steps && !launch.busy && (!destructive || typed === change.subject);
+
+    /** @param {import("react").FormEvent} event */
+    async function submit(event) {
+        event.preventDefault();
+        if (!ready) return;
+        setLaunch({ busy: true, error: "" });
+        const { id, error = "" } = await startTask(change.title, args);
+        if (id) onStarted(id);
+        else setLaunch({ busy: false, error });
+    }
+
+    return (
+        <form className="stack" onSubmit={submit}>
+            <h3 ref={heading} tabIndex={-1}>Plan</h3>
+            {plan.loading && <p role="status"><State tone="busy" label="Preparing the plan…" /></p>}
+            {plan.error && <Alert tone="bad" title="This change cannot be made">{plan.error}</Alert>}
+            {plan.data && <PlanDetails plan={plan.data} />}
+            {steps?.length === 0 && <p>There is nothing to change.</p>}
+            <h3>Equivalent command</h3>
+            <pre className="command">{commandLine(args)}</pre>
+            {steps && destructive &&
+                <Input field={{ label: `Type "${change.subject}" to confirm` }} value={typed} onChange={setTyped} />}
+            {launch.error && <Alert tone="bad" title="The start of the task was not confirmed">{launch.error}</Alert>}
+            <footer className="row">
+                <button className={destructive ? "primary danger" : "primary"} disabled={!ready}>{change.verb}</button>
+                {onBack && <button type="button" disabled={launch.busy} onClick={onBack}>Back</button>}
+                <button type="button" className="link" disabled={launch.busy} onClick={onClose}>Cancel</button>
+            </footer>
+        </form>
+    );
+}
