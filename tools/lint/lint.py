@@ -23,18 +23,24 @@ def types_are_correct(files: list[Path]) -> bool:
     return all([passes(["mypy"], [file for file in files if file.parent == directory]) for directory in directories])
 
 
+def console_types_are_correct(_files: list[Path]) -> bool:
+    return subprocess.run(["node_modules/.bin/tsc", "--project", "console"], timeout=900).returncode == 0
+
+
 def main() -> int:
     parser = argparse.ArgumentParser(prog="./run lint", description=__doc__)
     parser.add_argument("--all", action="store_true", help="check the exempt C++ files too")
     parser.add_argument("--quick", action="store_true", help="skip clang-tidy")
     parser.add_argument("--fail-fast", action="store_true", help="stop as soon as the result is known to be a failure")
     options = parser.parse_args()
-    cxx, python = select("c++", options.all), select("python")
+    cxx, python, javascript = select("c++", options.all), select("python"), select("javascript")
     checks: list[tuple[str, Check, list[Path]]] = [
         ("clang-format", partial(passes, ["clang-format", "--dry-run", "-Werror"]), cxx),
         ("flake8", partial(passes, ["flake8"]), python),
         ("shellcheck", partial(passes, ["shellcheck", "--external-sources", "--format=gcc"]), select("shell")),
         ("mypy", types_are_correct, [file for file in python if file.parts[0] != "tests"]),
+        ("eslint", partial(passes, ["node_modules/.bin/eslint", "--max-warnings=0"]), javascript),
+        ("tsc", console_types_are_correct, [file for file in javascript if file.parts[0] == "console"]),
     ]
     if not options.quick:
         checks.append(("clang-tidy", partial(tidy.check, keep_going=not options.fail_fast), cxx))

@@ -6,8 +6,8 @@ import subprocess
 from pathlib import Path
 
 EXEMPT = Path("tools/lint/exempt.txt")
-SUFFIXES = {".cpp": "c++", ".hpp": "c++", ".py": "python", ".sh": "shell"}
-GENERATED = re.compile(r"build|\.git|\.cache|obj-.*|debian/(tmp|\.debhelper|.*twinsite.*|fence-agents-netpdu)")
+SUFFIXES = {".cpp": "c++", ".hpp": "c++", ".py": "python", ".sh": "shell", ".js": "javascript", ".jsx": "javascript"}
+GENERATED = re.compile(r"build|node_modules|\.git|\.cache|obj-.*|debian/(tmp|\.debhelper|.*twinsite.*|fence-agents-netpdu)")
 
 
 def all_files() -> list[Path]:

@@ -39,6 +39,7 @@ SUITES = [
     Suite("truth-sample", "host .*Truth.*(apc_rpdu2|eaton_g3|netio_json)", 2, default=True),
     Suite("scenarios", "scenarios "),
     Suite("moves", "moves "),
+    Suite("vmware", commands=("./run vmware",)),
     Suite("sanitize", commands=("./run sanitize",)),
     Suite("fuzz", commands=("./run fuzz",)),
     Suite("packages", commands=("./run package bookworm", "./run package trixie", "./run autopkgtest")),
