@@ -1,0 +1,243 @@
+// The console in real Cockpit, with the real command on a CIB file. Run it through with-cockpit.
+import assert from "node:assert/strict";
+import { after, before, describe, it } from "node:test";
+
+import { Console, launch } from "./browser.js";
+import { createCluster, inject, inRoot, restore, settle, startGuest } from "./cluster.js";
+import { expectLines, typeOnScreen, typeOnSerial } from "./guest.js";
+
+const VIEWS = { Overview: "No problems", "What if": "Select sites", VMs: "red/db", Storage: "red/db", Hosts: "Site rz2",
+    History: "twinsite apply" };
+let browser;
+let ui;
+
+const chip = (host, label) => ui.labelled(label, ui.labelled(`Host ${host}`));
+const isUnchanged = () => inRoot("cmp -s cib.xml healthy.xml && echo same || true") === "same\n";
+const cases = [];
+const test = (name, body) => cases.push([name, body]);
+
+test("the overview shows placement, replication and capacity", async () => {
+    await chip("rz1-a", "db: Running").waitFor();
+    await ui.labelled("Replicating from rz1-a", ui.labelled("LUN red")).waitFor();
+    await ui.labelled("Replicating from rz2-a", ui.labelled("LUN blue")).waitFor();
+    await ui.sees("Connected", ui.labelled("Inter-site link"));
+    await ui.sees("All VMs fit", ui.row("Site rz1"));
+});
+
+test("every view fits a narrow screen, and the theme follows Cockpit's", async () => {
+    for (const [view, text] of Object.entries(VIEWS)) {
+        await ui.open(view);
+        await ui.sees(text);
+        await ui.screenshot(view.toLowerCase().replace(" ", "-"));
+        await ui.narrow(() => ui.frame.waitForFunction(() => innerWidth < 400 &&
+            [...document.querySelectorAll("html, main, .table")].every(box => box.scrollWidth <= box.clientWidth)));
+    }
+    await ui.page.evaluate(() => localStorage.setItem("shell:style", "dark"));
+    await ui.frame.waitForFunction(() => getComputedStyle(document.body).colorScheme === "dark");
+    await ui.page.evaluate(() => localStorage.removeItem("shell:style"));
+});
+
+test("a lost host, the recovery and a lost quorum appear without a reload", async () => {
+    inject("--node-fail=rz1-b");
+    await ui.sees("Lost, not fenced", ui.labelled("Host rz1-b"));
+    await ui.sees("[cluster-waits]", ui.labelled("Findings"));
+    await ui.screenshot("failure");
+    settle();
+    await chip("rz1-a", "erp: Running").waitFor();
+    inRoot(`sed -i 's/have-quorum="1"/have-quorum="0"/' cib.xml`);
+    await ui.sees("rz1-a has no quorum");
+    await ui.sees("no contact with rz1-b");
+});
+
+test("data are marked as stale when the cluster is unreachable or the command hangs", async () => {
+    inRoot("rm cib.xml");
+    await ui.sees("Stale data");
+    await ui.sees("cannot connect to the cluster");
+    assert.equal(await ui.frame.getByText("Healthy").count(), 0);
+    await ui.screenshot("stale");
+    restore();
+    await ui.sees("Healthy");
+    const feed = inRoot("pidof -s twinsite").trim();
+    inRoot('kill -STOP "$1"', [feed]);
+    await ui.sees("has not responded");
+    inRoot('kill -KILL "$1"', [feed]);
+    await ui.sees("Healthy");
+});
+
+test("failures of a host, a site, a PDU and the link are simulated on the map", async () => {
+    await ui.button("rz1-a").click();
+    await chip("rz2-a", "db: Restarts").or(chip("rz2-b", "db: Restarts")).waitFor();
+    await ui.sees("Fails over", ui.labelled("LUN red"));
+    await ui.screenshot("what-if-host");
+    for (const name of ["rz1", "pdu-rz1"]) {
+        await ui.button("Clear selection").click();
+        await ui.sees("Select sites");
+        await ui.button(name).click();
+        await ui.sees("6 VMs would stop");
+        await ui.sees("Fails", ui.labelled("Host rz1-b"));
+        await ui.frame.getByRole("combobox").selectOption("after");
+        await ui.sees("6 VMs would restart");
+        await ui.frame.getByRole("combobox").selectOption("before");
+    }
+    await ui.button("Clear selection").click();
+    await ui.sees("Select sites");
+    await ui.button("Inter-site link").press("Enter");
+    await ui.sees("no VM would be interrupted");
+    assert.equal(await ui.labelled("Not replicating").count(), 2);
+    assert.ok(isUnchanged());
+});
+
+test("VMs can be searched and sorted", async () => {
+    await ui.open("VMs");
+    await ui.button("Memory").dblclick();
+    const names = () => ui.labelled("VMs").getByRole("link").allInnerTexts();
+    assert.deepEqual((await names()).slice(0, 2), ["db", "erp"]);
+    await ui.labelled("Search VMs").fill("WEB rz2");
+    assert.deepEqual(await names(), ["web2"]);
+});
+
+test("a destructive change needs the name, and the keyboard is sufficient", async () => {
+    await ui.open("VMs", "erp");
+    await ui.sees("red/erp");
+    await ui.screenshot("vm");
+    assert.equal(await ui.review("Power off"), "twinsite vm stop erp --force --yes");
+    await ui.dialog.getByLabel("to confirm").fill("db");
+    assert.ok(await ui.button("Power off", ui.dialog).isDisabled());
+    await ui.screenshot("destructive");
+    await ui.page.keyboard.press("Enter");
+    await ui.page.keyboard.press("Escape");
+    await ui.dialog.waitFor({ state: "detached" });
+    assert.ok(isUnchanged());
+    await ui.page.keyboard.press("Enter"); // the focus is back on the button
+    await ui.confirm("Power off", "erp");
+    settle();
+    await ui.sees("Stopped", ui.labelled("VM erp"));
+    await ui.change("Start");
+    settle();
+    await ui.sees("Running on rz1-b");
+});
+
+test("a change shows its plan first, survives the session, and is recorded with its user", async () => {
+    await ui.open("Hosts");
+    assert.equal(await ui.review("Drain", { scope: ui.row("rz1-b"), values: {} }), "twinsite drain node rz1-b --wait=1800 --yes");
+    await ui.sees("vm_erp: migrate rz1-b -> rz1-a", ui.dialog);
+    await ui.screenshot("plan");
+    inRoot("touch hold");
+    await ui.button("Drain", ui.dialog).click();
+    await ui.sees("It continues if you close this page");
+    await ui.page.evaluate(() => window.cockpit.logout(true));
+    await ui.page.waitForSelector("#login-user-input");
+    await ui.page.close();
+    ui = await Console.logIn(browser, "admin");
+    await ui.sees("Drain rz1-b: Running");
+    assert.ok(isUnchanged());
+    inRoot("rm hold");
+    await ui.sees("Drain rz1-b: Completed");
+    settle();
+    await ui.open("Hosts");
+    await ui.sees("0 VMs", ui.row("rz1-b"));
+    await ui.change("Undrain", { scope: ui.row("rz1-b"), values: {} });
+    await ui.sees("Online", ui.row("rz1-b"));
+    await ui.open("History");
+    await ui.labelled("Search events").fill("undrain");
+    await ui.sees("admin as root");
+});
+
+test("a task that fails or is killed shows why", async () => {
+    await ui.open("Hosts");
+    const faults = [["rm cib.xml hold", "cannot connect to the cluster"],
+        ['kill -KILL -- "-$(pgrep -f "task [r]un")"', "its outcome is unknown"]];
+    for (const [fault, cause] of faults) {
+        restore();
+        await ui.review("Drain", { scope: ui.row("rz2-b"), values: {} });
+        inRoot("touch hold");
+        await ui.button("Drain", ui.dialog).click();
+        await ui.sees("It continues");
+        inRoot(fault);
+        await ui.sees(cause, ui.dialog.getByRole("alert"));
+        await ui.button("Close").click();
+    }
+    await ui.frame.getByText("Recent tasks").click();
+    await ui.sees("Interrupted", ui.labelled("tasks"));
+    await ui.screenshot("tasks");
+    await ui.frame.getByText("Recent tasks").click();
+});
+
+test("names and messages stay text", async () => {
+    const name = "<b>a</b> $(touch /files/ran)";
+    await ui.open("VMs");
+    assert.ok((await ui.review("Create VM", { values: { Name: name } })).includes(`vm add '${name}' --site=rz1`));
+    await ui.sees(name, ui.dialog.getByRole("alert"));
+    assert.ok(await ui.button("Create VM", ui.dialog).isDisabled());
+    assert.equal(await ui.frame.locator("b").count(), 0);
+    inRoot("test ! -e ran");
+    await ui.button("Back").click();
+    await ui.labelled("Name", ui.dialog).fill("--yes");
+    await ui.button("Review").click();
+    await ui.sees("Name must not start with a hyphen");
+    await ui.screenshot("create");
+    await ui.button("Cancel").click();
+});
+
+test("a real guest's consoles work in both directions and reconnect, and its load is shown", async () => {
+    startGuest();
+    await ui.open("VMs", "db", "Serial console");
+    await typeOnSerial(ui, "<b>é</b>");
+    await expectLines(ui, 1);
+    inRoot("virsh destroy db; virsh create db.xml");
+    await typeOnSerial(ui, "again");
+    await expectLines(ui, 1);
+    await ui.screenshot("serial");
+    await ui.open("Screen");
+    await typeOnScreen(ui, "rz1-a");
+    await ui.page.keyboard.press("Shift+Escape");
+    await ui.frame.waitForSelector(".screen:not(:focus-within)");
+    await ui.screenshot("screen");
+    await ui.open("Serial console");
+    await typeOnSerial(ui, "back");
+    await expectLines(ui, 3);
+    await ui.open("Load");
+    await ui.sees(/peak \d/, ui.labelled("CPU"));
+    await ui.screenshot("load");
+    inRoot("virsh destroy db");
+});
+
+test("a user without administrative access can only look", async () => {
+    await ui.page.close();
+    ui = await Console.logIn(browser, "viewer");
+    await ui.sees("Read-only");
+    await ui.button("rz1-b").click();
+    await chip("rz1-a", "erp: Restarts").waitFor();
+    await ui.open("Storage");
+    await ui.sees("red/db");
+    await ui.open("VMs", "db");
+    await ui.sees("Running on rz1-a");
+    assert.equal(await ui.frame.locator("main button:enabled").count(), 0);
+    await ui.screenshot("viewer");
+    const task = ["/usr/libexec/cockpit-twinsite/task", "start", "Stop", "vm", "stop", "db", "--yes"];
+    assert.equal(await ui.spawn(task, "require"), "access-denied");
+    assert.match(await ui.spawn(task), /Permission denied/);
+    assert.ok(isUnchanged());
+});
+
+describe("web console", () => {
+    before(async () => {
+        createCluster();
+        browser = await launch();
+        ui = await Console.logIn(browser, "admin");
+    });
+    after(() => browser?.close());
+    for (const [name, body] of cases) {
+        it(name, async () => {
+            try {
+                restore();
+                await ui.open("Overview");
+                await ui.sees("Healthy");
+                await body();
+                assert.deepEqual(ui.errors.splice(0), []);
+            } catch (error) {
+                await ui.fail(error);
+            }
+        });
+    }
+});
