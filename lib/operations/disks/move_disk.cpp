@@ -7,6 +7,7 @@
 #include <twinsite/operations/disks/space.hpp>
 #include <twinsite/operations/edited_topology.hpp>
 #include <twinsite/operations/grants.hpp>
+#include <twinsite/operations/kept_hosts.hpp>
 #include <twinsite/operations/move_disk.hpp>
 #include <twinsite/operations/names.hpp>
 #include <twinsite/operations/prediction.hpp>
@@ -166,7 +167,7 @@ private:
             const auto edit = [&](const std::string& text) {
                 return with_moved_disk(text, *vm_, plan);
             };
-            TRY(edit_topology(env_, edit).map([](const EditedTopology&) {}));
+            TRY(edit_topology(env_, keeping_hosts(env_, edit)).map([](const EditedTopology&) {}));
         }
         plan.slice = TRY(slice_for(to, bytes));
         const site::DomainDisk from = TRY(site::choose_disk(topology_, domain_, device));

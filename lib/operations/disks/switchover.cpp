@@ -5,6 +5,7 @@
 #include <twinsite/base/tool_commands.hpp>
 #include <twinsite/config/topology_file.hpp>
 #include <twinsite/deploy/generations.hpp>
+#include <twinsite/operations/kept_hosts.hpp>
 #include <twinsite/operations/move_disk.hpp>
 #include <twinsite/operations/names.hpp>
 #include <twinsite/site/marks.hpp>
@@ -102,9 +103,10 @@ Status record_in_domain(const Environment& env, const site::Topology& topology, 
     return record_in_file(env, vm.config, site::to_text(domain));
 }
 
-Status record_in_topology(const Environment& env, const site::Vm& vm, const site::DiskMove& move) {
+Status record_in_topology(Environment& env, const site::Vm& vm, const site::DiskMove& move) {
     const std::string before = TRY(read_topology_text(env));
-    const std::string text = TRY(with_moved_disk(before, vm, move));
+    const Edit edit = [&](const std::string& old) { return with_moved_disk(old, vm, move); };
+    const std::string text = TRY(keeping_hosts(env, edit)(before));
     const auto loaded = TRY(config::parse_topology(text));
     return loaded.topology ? record_in_file(env, env.topology_file, text)
                            : fail(ErrorKind::conflict, loaded.findings.front().problem);
