@@ -142,7 +142,7 @@ def schedule_without_its_node() -> None:
     require("vm-backup-overdue" in sh("twinsite --output json status || true"), "status misses a VM without a backup")
     sh(f"ssh {lab.PEER} pacemakerd --shutdown; crm_resource --wait")  # two nodes need its Corosync for quorum
     lab.wait_until(f"! ssh {lab.PEER} pidof pacemakerd")
-    sh("twinsite backup --scheduled | grep 'Backup 1 of vm:twin'")
+    sh("twinsite backup --scheduled | grep 'Backup 1 of vm:rot'")
     sh(f"ssh {lab.PEER} 'setsid --fork pacemakerd >/dev/null 2>&1'")
     lab.wait_for_sync()
     require("back up" not in sh(f"ssh {lab.PEER} twinsite backup --scheduled"), "the other node repeated the backups")
@@ -154,6 +154,6 @@ def sequence(thin: bool) -> list[Callable[[], None]]:
     """Each builds on those before it."""
     if thin:
         return [image_larger_than_the_pool, write_between_zero_check_and_discard, thin_through_every_copy, discard_by_a_guest,
-                increment_after_migration_and_restart, schedule_without_its_node]  # fmt: skip
+                increment_after_migration_and_restart]  # fmt: skip
     return [restore_onto_used_extents, rollback_of_scattered_writes, grow_under_a_snapshot, reuse_of_extents,
-            volume_group_of_a_guest]  # fmt: skip
+            volume_group_of_a_guest, schedule_without_its_node]  # fmt: skip

@@ -235,6 +235,9 @@ TEST_F(DiskOperations, the_schedule_makes_one_backup_a_day_and_prunes) {
     fake.cluster.state.nodes = {{.name = "h2", .online = true, .attributes = {}}};
     EXPECT_EQ(fake.execute(tick).steps.size(), 0U);
     EXPECT_THAT(fake.reporter.text, HasSubstr("Scheduled backups run on h2"));
+    fake.cluster.state.nodes.push_back({.name = "h1", .online = true, .attributes = {}});
+    fake.cluster.state.nodes.back().pending = true; // only its Corosync is running
+    EXPECT_EQ(site::backup_node(load_topology(fake.env).value(), fake.cluster.state), "h2");
 }
 
 } // namespace
