@@ -42,7 +42,8 @@ bool may_record_backup(const Topology& topology, const ClusterState& state) {
     const auto is_present = [&](const std::string& site) {
         return std::ranges::any_of(topology.nodes, [&](const Node& node) {
             const NodeState* seen = state.node(node.name);
-            return node.site == site && seen != nullptr && seen->online && !seen->unclean;
+            return node.site == site && seen != nullptr && seen->online && !seen->pending &&
+                   !seen->unclean;
         });
     };
     return topology.policy.isolation == Isolation::keep_home
@@ -78,7 +79,7 @@ std::string backup_node(const Topology& topology, const ClusterState& state) {
     }
     const auto first = std::ranges::find_if(candidates, [&](const std::string& name) {
         const NodeState* node = state.node(name);
-        return node != nullptr && node->online && !node->unclean;
+        return node != nullptr && node->online && !node->pending && !node->unclean;
     });
     return first == candidates.end() || !state.quorate ? "" : *first;
 }
