@@ -125,7 +125,7 @@ Result<Plan> plan(Environment& env, const AddNodesRequest& request) {
             edits.push_back(setting({"nodes", node.name}, config::to_text(node)));
         }
     }
-    return plan_rollout(env, {.addition = in_sequence(std::move(edits))});
+    return plan_rollout(env, {.addition = keeping_hosts(env, in_sequence(std::move(edits)))});
 }
 
 Result<Plan> plan(Environment& env, const ReplaceNodeRequest& request) {

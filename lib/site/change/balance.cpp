@@ -379,12 +379,15 @@ Topology with_hosts_kept(const Topology& before, Topology after) {
         former.emplace(before.vms[i].name, after.node(hosts[i]));
     }
     const Reach reach(after);
+    const auto spread = preferred_hosts(after);
     std::vector<std::string> wanted(after.vms.size());
     for (std::size_t i = 0; i < wanted.size(); ++i) {
         const Vm& vm = after.vms[i];
         const Node* host = former[vm.name];
-        if (host != nullptr && host->compute && host->site == vm.home &&
-            reach.reaches(host->name, vm)) {
+        if (!spread[i].empty() && before.node(spread[i]) == nullptr) {
+            wanted[i] = spread[i]; // a new host gets its share
+        } else if (host != nullptr && host->compute && host->site == vm.home &&
+                   reach.reaches(host->name, vm)) {
             wanted[i] = host->name;
         }
     }

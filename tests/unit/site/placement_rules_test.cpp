@@ -193,6 +193,16 @@ TEST_F(PlacementRules, hosts_are_kept_when_a_vm_is_removed) {
     EXPECT_EQ(after.vms[1].host, "");
 }
 
+TEST_F(PlacementRules, only_a_new_host_receives_vms) {
+    add_vm("third");
+    add_vm("fourth");
+    Topology after = topology;
+    after.nodes.push_back(topology.nodes[1]);
+    after.nodes.back().name = "rz1-c";
+    EXPECT_THAT(preferred_hosts(with_hosts_kept(topology, after)),
+                ElementsAre("rz1-a", "rz1-b", "rz2-a", "rz2-b", "rz1-c", "rz1-b"));
+}
+
 TEST(PduFailure, stops_nodes_without_a_second_supply_and_cannot_fence_them) {
     Topology topology = testing::example_topology();
     topology.pdus.push_back({.name = "spare", .site = "rz1", .address = "192.0.2.1"});
