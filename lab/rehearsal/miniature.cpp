@@ -188,6 +188,11 @@ void scale_vms(Miniature& small) {
         vm.shutdown_timeout = shutdown_s;
         vm.monitor_scripts.clear();
         vm.guest_check.clear();
+        if (!vm.restart_on_failure) {
+            small.stand_ins.insert(
+                "VMs with \"on_failure\": \"stop\" are restarted like the others.");
+            vm.restart_on_failure = true;
+        }
     }
     small.topology.migration = {};
     small.topology.migration.transport = "tcp";

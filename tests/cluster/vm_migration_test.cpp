@@ -114,6 +114,16 @@ void forget_and_go_home(Script& script, const Journey& journey, const std::strin
     // earlier migration for one that is half done, and restarts the guest (docs/agents/vm.md).
     script.run(node, fmt::format("crm_resource --refresh --resource vm_{}", journey.guest));
     await_home(script, seconds(240));
+    // A manually moved VM stays, but the next event needs it on the source again.
+    if (script.stage().heard_on(journey.guest) != journey.source) {
+        script.run(
+            node, fmt::format("crm_resource --move -r vm_{} -N {}", journey.guest, journey.source));
+        script.await(seconds(90), "it returns to " + journey.source, [&] {
+            return script.stage().heard_on(journey.guest) == journey.source ? "" : "not yet";
+        });
+        await_settled(script, node);
+        script.run(node, fmt::format("crm_resource --clear -r vm_{}", journey.guest));
+    }
     await_settled(script, node);
     await_one_that_counts(script, journey, "one guest, at home");
 }
