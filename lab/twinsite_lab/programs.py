@@ -62,7 +62,7 @@ def copy_installed(suite):
 
 def offer(folder, suite):
     """lab/node/boot installs them."""
-    others = ("-dbgsym", "-doc", "-lab")
+    others = ("-dbgsym", "-doc", "-lab", "cockpit-twinsite")
     packages = [file for file in folder.glob("*.deb") if not file.name.partition("_")[0].endswith(others)]
     if not packages:
         raise LabError(f"there are no packages of twinsite for Debian {suite} in {folder}"

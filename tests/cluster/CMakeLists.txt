@@ -27,6 +27,7 @@ target_compile_definitions(test_cluster_arbitrated PRIVATE TWINSITE_LAB_FOLDER="
 target_link_libraries(test_cluster_arbitrated PRIVATE nlohmann_json::nlohmann_json)
 twinsite_scenarios(second_fault LABEL scenarios TIMEOUT 5400 SOURCES second_fault_test.cpp arbitrated_lab.cpp)
 twinsite_scenarios(one_writer LABEL scenarios TIMEOUT 1800 SOURCES one_writer_test.cpp)
+twinsite_scenarios(power LABEL scenarios TIMEOUT 3600 SOURCES power_test.cpp)
 twinsite_scenarios(cold_start LABEL scenarios TIMEOUT 2400 SOURCES cold_start_test.cpp)
 twinsite_scenarios(daemon LABEL scenarios TIMEOUT 2400 SOURCES daemon_test.cpp)
 twinsite_scenarios(deploy LABEL scenarios TIMEOUT 5400 SOURCES deploy_test.cpp empty_lab.cpp)
@@ -45,7 +46,10 @@ twinsite_scenarios(takeover LABEL scenarios TIMEOUT 1200 SOURCES takeover_test.c
 twinsite_scenarios(vm_migration LABEL scenarios TIMEOUT 2400 SOURCES vm_migration_test.cpp)
 twinsite_scenarios(volumes LABEL scenarios TIMEOUT 2400 SOURCES volumes_test.cpp)
 add_test(NAME cluster.quick_start COMMAND ${PROJECT_SOURCE_DIR}/lab/lab quick-start --restore --build ${PROJECT_BINARY_DIR})
-set_tests_properties(cluster.quick_start PROPERTIES LABELS scenarios TIMEOUT 5400 RUN_SERIAL TRUE)
+add_test(NAME cluster.life_cycle COMMAND ${PROJECT_SOURCE_DIR}/lab/lab life-cycle --build ${PROJECT_BINARY_DIR})
+add_test(NAME cluster.console COMMAND ${PROJECT_SOURCE_DIR}/lab/web-console up --build ${PROJECT_BINARY_DIR}
+                                      node ${CMAKE_CURRENT_SOURCE_DIR}/console/lab.js)
+set_tests_properties(cluster.quick_start cluster.life_cycle cluster.console PROPERTIES LABELS scenarios TIMEOUT 5400 RUN_SERIAL TRUE)
 foreach(pool thick thin)
   add_test(NAME cluster.storage_${pool} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/storage/run ${pool})
   set_tests_properties(cluster.storage_${pool} PROPERTIES LABELS scenarios TIMEOUT 3600 RUN_SERIAL TRUE
