@@ -122,7 +122,15 @@ Result<Plan> steps_for_low_battery(Environment& env, const site::Topology& topol
                                    const std::string& name) {
     const Live live = TRY(read_cluster(env));
     const auto [local, other] = power_of_sites(topology, live, name);
-    const bool everything = !other.in_service || (other.on_battery && local.in_service);
+    const bool self_fences = env.cluster.acts() &&
+                             topology.policy.isolation != site::Isolation::keep_home &&
+                             env.cluster.quorum()
+                                 .map([&](const site::Quorum& quorum) {
+                                     return !site::check_quorum_without(topology, quorum, name);
+                                 })
+                                 .value_or(false);
+    const bool everything =
+        self_fences || !other.in_service || (other.on_battery && local.in_service);
     env.reporter.note(fmt::format("The battery of {} is low: shutting down {}.", name,
                                   everything ? "the whole cluster" : "the site"));
     return plan(env, ShutdownRequest{.site = everything ? "" : name, .force = true});

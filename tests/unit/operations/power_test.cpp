@@ -393,6 +393,13 @@ TEST(PowerOperations, nothing_moves_to_a_site_that_is_on_battery) {
     }
 }
 
+TEST(PowerOperations, a_low_battery_also_stops_a_site_that_would_self_fence) {
+    PowerModel model(testing::with_majority(testing::example_text()));
+    model.witness_votes = false;
+    EXPECT_EQ(model.run(UpsRequest{.critical = true}), "");
+    EXPECT_EQ(model.powered_off(), "rz1-a rz1-b rz2-a rz2-b");
+}
+
 TEST(PowerOperations, a_site_is_on_battery_only_if_no_ups_has_line_power) {
     PowerModel model;
     model.ups_status = {{"a", "OB DISCHRG"}, {"b", "ALARM OL"}, {"c", "OB CAL"}, {"d", "WAIT"}};
