@@ -36,9 +36,9 @@ public:
             if (disable("its host failed")) {
                 mark(false);
             }
-            return ocf::Outcome::of(
-                ocf::ExitCode::error,
-                "not restarted after a failure, because restart_on_failure is false");
+            return ocf::Outcome::of(ocf::ExitCode::error,
+                                    "not restarted after a failure, because restart_on_failure is "
+                                    "false: run \"twinsite vm start\"");
         }
         return reload();
     }
@@ -53,15 +53,15 @@ public:
     }
 
     ocf::Outcome monitor() {
+        bool first = !read_file(failure_note_);
+        // In advance, because a monitor that times out is killed.
+        if (const Status noted = write_note(failure_note_, ""); !noted) {
+            log::warning("{}", noted.error().message);
+            first = false;
+        }
         ocf::Outcome outcome = act_();
         if (outcome.code == ocf::ExitCode::success || outcome.code == ocf::ExitCode::degraded) {
             remove_file(failure_note_);
-            return outcome;
-        }
-        const bool first = !read_file(failure_note_);
-        if (const Status noted = write_note(failure_note_, ""); !noted) {
-            log::warning("{}", noted.error().message);
-            return outcome;
         }
         // A shutdown is not a failure: Pacemaker gets one monitor interval to stop the resource.
         if (first && outcome.code == ocf::ExitCode::not_running &&
