@@ -14,6 +14,8 @@ namespace twinsite::operations {
 namespace {
 
 constexpr std::chrono::minutes longest_growth_silence{15};
+/// Shorter than a VM takes to restart after a node failure: it may then use the new space.
+constexpr std::chrono::seconds longest_resize_silence{5};
 constexpr std::chrono::seconds resize_timeout{30};
 
 Status check_resizable(Session& promoted, const site::Lun& lun, const site::Volume& volume) {
@@ -82,14 +84,14 @@ Result<std::int64_t> resize_mirror(Environment& env, const site::Volume& volume,
         "--length",
         std::to_string(survey.stale_bytes > 0 ? survey.stale_bytes : 2 * metadata),
         volume.device};
+    env.reporter.activity(promoted.name(), "resize the mirror");
     if (survey.stale_bytes > 0) {
         resize.insert(resize.begin() + 1, {"--", "--assume-clean"}); // for drbdsetup
         // Without a resync, only the zeroing makes the replicas equal. If this command is killed,
         // the session does it once the peers have had time to agree on the size.
-        TRY(promoted.defer(zero, longest_growth_silence));
-        TRY(promoted.defer({"sleep", "5"}, longest_growth_silence));
+        TRY(promoted.defer(zero, longest_resize_silence));
+        TRY(promoted.defer({"sleep", "5"}, longest_resize_silence));
     }
-    env.reporter.activity(promoted.name(), "resize the mirror");
     TRY(promoted.execute(resize));
     const std::int64_t bytes = TRY(await_mirror_size(env, promoted, volume, old_bytes));
     TRY(promoted.execute(zero));
