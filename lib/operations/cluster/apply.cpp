@@ -90,6 +90,15 @@ Result<site::Xml> wait_until_stopped(Environment& env, const site::Removal& remo
     }
 }
 
+/// An agent may change the attributes of its own resource when it stops.
+site::Xml remaining_configuration(site::Xml& cib, const site::Removal& removal) {
+    site::Xml configuration = cib.ensure("configuration");
+    std::erase_if(configuration.ensure("resources").children, [&](const site::Xml& resource) {
+        return std::ranges::count(removal.resources, resource.get("id")) > 0;
+    });
+    return configuration;
+}
+
 /// Stops the running resources that the change removes. Returns the CIB to change afterwards.
 Result<site::Xml> stop_removed_resources(Environment& env, const Prediction& prediction,
                                          const ChangeOptions& options) {
@@ -114,7 +123,7 @@ Result<site::Xml> stop_removed_resources(Environment& env, const Prediction& pre
     TRY(replace_configuration(env, before, stopped));
     auto now =
         TRY(wait_until_stopped(env, removal, options.wait.value_or(std::chrono::minutes(10))));
-    if (stopped.ensure("configuration") != now.ensure("configuration")) {
+    if (remaining_configuration(stopped, removal) != remaining_configuration(now, removal)) {
         return fail(ErrorKind::conflict,
                     fmt::format("another client changed the configuration while {} was stopping; "
                                 "nothing else was changed. Run the same command again.",

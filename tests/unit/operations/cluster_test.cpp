@@ -154,6 +154,25 @@ TEST(ClusterContract, move) {
     expect_cluster_contract(MoveRequest{"lun", "red", "rz2"});
 }
 
+TEST(Apply, tolerates_only_changes_to_the_resource_that_it_is_removing) {
+    for (const std::string changed : {"vm_cyan", "vm_blau"}) {
+        ClusterModel model;
+        Json topology = Json::parse(testing::example_text(), nullptr, true, true);
+        topology["vms"].erase("cyan");
+        ASSERT_TRUE(write_note(model.env.topology_file, topology.dump(2)));
+        model.cluster.running = true;
+        model.clock.on_pause = [&] {
+            model.cluster.state.resources["vm_cyan"].running.clear();
+            model.cluster.cib.ensure("configuration")
+                .ensure("resources")
+                .child_with_id(changed)
+                ->set("description", "new");
+        };
+        const std::string error = model.error_of(ApplyRequest{});
+        EXPECT_EQ(error.substr(0, 14), changed == "vm_cyan" ? "" : "another client") << error;
+    }
+}
+
 TEST(Move, leaves_other_vms_on_their_hosts) {
     ClusterModel model;
     Json topology = Json::parse(testing::example_text(), nullptr, true, true);
