@@ -52,11 +52,38 @@ Result<Names> permitted_movements(Environment& env, const site::Xml& before, con
     return movement_lines(prediction.movements);
 }
 
+/// Pacemaker 2.1 holds an election after the nodes section was replaced, and its status is
+/// incomplete until all nodes have joined again. After a minute, the next step has to cope.
+void wait_for_election(Environment& env) {
+    env.clock.pause(poll_interval);
+    poll_until(env.clock, env.deadline(std::chrono::minutes(1)), poll_interval, [&] {
+        const auto live = read_cluster(env);
+        if (!live || live->state.dc.empty()) {
+            return false;
+        }
+        const std::string state = env.commands
+                                      .run_ok({{"crmadmin", "--status", live->state.dc}, {}, {}},
+                                              env.deadline(std::chrono::seconds(10)))
+                                      .value_or("");
+        return state.find("S_IDLE") != std::string::npos ||
+               state.find("S_TRANSITION_ENGINE") != std::string::npos;
+    });
+}
+
 } // namespace
 
 Status edit_between_migrations(Environment& env, const std::function<Status(site::Xml&)>& edit) {
     TRY(wait_for_migrations(env));
-    return edit_cib(env, edit);
+    bool nodes_changed = false;
+    TRY(edit_cib(env, [&](site::Xml& cib) {
+        const site::Xml nodes = cib.ensure("configuration").ensure("nodes");
+        return edit(cib).map(
+            [&] { nodes_changed = cib.ensure("configuration").ensure("nodes") != nodes; });
+    }));
+    if (nodes_changed && env.cluster.acts()) {
+        wait_for_election(env);
+    }
+    return {};
 }
 
 Status check_writable(Environment& env, const site::Topology& topology, const Live& live) {

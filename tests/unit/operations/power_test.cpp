@@ -171,6 +171,8 @@ struct PowerModel : testing::FakeEnvironment {
         } else if (argv[0] == "upsc") {
             output = {ups_status.contains(argv[1]) ? 0 : 1, "", "Error: Data stale"};
             output.out = output.ok() ? ups_status[argv[1]] + "\n" : "";
+        } else if (argv[0] == "crmadmin") {
+            output.out = "Controller on rz1-a in state S_IDLE: ok\n";
         } else if (argv[0] == "cat") {
             output.out = fmt::format("<domain><name>{}</name></domain>",
                                      std::filesystem::path(argv.back()).stem().string());
