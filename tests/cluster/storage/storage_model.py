@@ -5,6 +5,7 @@ import random
 import re
 import subprocess
 import time
+import zlib
 from collections import Counter
 from collections.abc import Callable
 from pathlib import Path
@@ -31,13 +32,14 @@ def provided(condition: object) -> None:
 class Model:
     def __init__(self, seed: int, thin: bool) -> None:
         self.chance = random.Random(seed)
+        self.seed = seed
         self.thin = thin
         found = lab.topology()
         self.volumes = {f"red/{name}": lab.read(f"red/{name}") for name in found["luns"]["red"]["volumes"]}
         self.vms: dict[str, str] = {name: vm["luns"][0] for name, vm in found["vms"].items()}
         self.running: dict[str, bool] = {}
         self.snapshots: dict[str, bytearray] = {}  # at most one for each VM
-        self.backups: dict[tuple[str, int], bytearray] = {}
+        self.backups: dict[tuple[str, int], bytes] = {}  # compressed, because they outlive their VMs
         self.lines: dict[str, int] = {}  # how many each operation printed the last time
         self.counts: Counter[str] = Counter()
         self.operation = ""
@@ -102,7 +104,7 @@ class Model:
 
     def add(self) -> None:
         provided(len(self.volumes) < MOST_VOLUMES)
-        name = f"red/v{self.steps}"
+        name = f"red/v{self.seed}x{self.steps}"
         self.run(f"volume add {name} --size {self.chance.randint(5, LARGEST_MIB // 2)}M")
         self.volumes[name] = bytearray(lab.size(name))
 
@@ -146,7 +148,7 @@ class Model:
 
     def clone(self) -> None:
         provided(len(self.vms) < 2)
-        vm, name = self.pick(list(self.vms)), f"c{self.steps}"
+        vm, name = self.pick(list(self.vms)), f"c{self.seed}x{self.steps}"
         to = self.unused(len(self.disk(vm)))
         self.overwrite(f"clone {vm} {name} --to {to}", to, self.disk(vm))
         self.vms[name] = to
@@ -166,12 +168,13 @@ class Model:
         require(Path("/tmp/disk").read_bytes() == self.disk(vm), f"backup {number} of {vm} differs from the model")
         Path("/tmp/disk").unlink()
         self.backups = {key: data for key, data in self.backups.items() if key[0] != vm or key[1] > number - 3}
-        self.backups[vm, number] = self.disk(vm)
+        self.backups[vm, number] = zlib.compress(self.disk(vm), 1)
 
     def restore(self) -> None:
         provided(self.backups)
         vm, number = self.chance.choice(sorted(self.backups))
-        data, arguments = self.backups[vm, number], f"restore vm:{vm} --from {BACKUPS} --backup {number}"
+        data = bytearray(zlib.decompress(self.backups[vm, number]))
+        arguments = f"restore vm:{vm} --from {BACKUPS} --backup {number}"
         if vm in self.vms and self.chance.random() < 0.5:
             self.set_running(vm, False)
             self.overwrite(arguments, self.vms[vm], data)
