@@ -43,7 +43,6 @@ def build_converter(guest_tree: Path, directory: Path) -> None:
     # libguestfs boots the kernel of its host.
     for path in ("boot", "lib/modules"):
         run("cp", "-a", "--no-target-directory", guest_tree / path, directory / path, timeout=600)
-    run("chroot", directory, "depmod", next((directory / "lib/modules").iterdir()).name, timeout=600)
 
 
 def build_disk(tree: Path, converter: Path, directory: Path) -> None:
@@ -73,9 +72,10 @@ def build_disk(tree: Path, converter: Path, directory: Path) -> None:
 def ensure() -> tuple[Path, Path]:
     """Returns the root and the disk."""
     guest = image.ensure()
-    converter = image.cached("vmware-root", [root.key(), *CONVERTER_PACKAGES], lambda path: build_converter(guest.tree, path))
     tree = image.cached("vmware-tree", [guest.tree.name, *GUEST_PACKAGES],
                         lambda path: copy_with_packages(guest.tree, path, GUEST_PACKAGES))  # fmt: skip
+    converter = image.cached("vmware-root", [root.key(), tree.name, *CONVERTER_PACKAGES],
+                             lambda path: build_converter(tree, path))  # fmt: skip
     recipe = [tree.name, guest.qcow2.parent.name, PREPARE.read_text()]
     return converter, image.cached("vmware-disk", recipe, lambda path: build_disk(tree, converter, path)) / "debian.vmdk"
 
