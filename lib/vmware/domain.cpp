@@ -155,7 +155,8 @@ Result<GuestDrivers> drivers_of(const Machine& machine, const Xml& converted) {
 Status adapt_domain(Xml& domain, const Machine& machine, const GuestDrivers& drivers) {
     std::erase_if(domain.ensure("os").children,
                   [](const Xml& each) { return each.name == "boot"; });
-    if (!drivers.q35 && !(machine.uefi && machine.secure_boot)) { // which requires Q35
+    const bool q35 = drivers.q35 || (machine.uefi && machine.secure_boot);
+    if (!q35) {
         use_i440fx(domain);
     }
     const std::int64_t cores = machine.cores_per_socket;
@@ -172,7 +173,8 @@ Status adapt_domain(Xml& domain, const Machine& machine, const GuestDrivers& dri
         return fail(ErrorKind::invalid_config, "the generated domain lacks a disk or an interface");
     }
     for (std::size_t i = 0; i < disks.size(); ++i) {
-        adapt_disk(*disks[i], i, drivers);
+        const bool no_ide_port = drivers.disk_bus == "ide" && (q35 || i >= 4);
+        adapt_disk(*disks[i], i, no_ide_port ? GuestDrivers{.disk_bus = "sata"} : drivers);
         const std::size_t order = i == machine.boot_disk ? 1 : i + (i < machine.boot_disk ? 2 : 1);
         disks[i]->ensure("boot").set("order", std::to_string(order));
     }

@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <fstream>
 #include <nlohmann/json.hpp>
 #include <sstream>
 
@@ -73,6 +74,20 @@ Result<VmdkFacts> inspect_vmdk(Environment& env, const SourcePath& file) {
             query_source(env, {"qemu-img", "check", "-f", "vmdk", name}, name + " is damaged")));
     }
     return facts.bytes > 0 ? Result<VmdkFacts>(facts) : damaged_source(file.string() + " is empty");
+}
+
+/// A downloaded appliance must not make QEMU open other files or URLs.
+Status check_self_contained(Environment& env, const std::string& file, const std::string& name) {
+    std::string header(20, '\0'); // magic, version, flags, and a capacity unless extents follow
+    std::ifstream(file, std::ios::binary).read(header.data(), std::ssize(header));
+    if (header.starts_with("KDMV") && header.find_first_not_of('\0', 12) != std::string::npos) {
+        const std::string info = TRY(query_source(
+            env, {"qemu-img", "info", "--output=json", "-f", "vmdk", file}, name + " is damaged"));
+        if (!try_parse_json<Json>(info).contains("backing-filename")) {
+            return {};
+        }
+    }
+    return damaged_source(name + " is not a VMDK disk, or refers to other files");
 }
 
 Status list_directory(VmwareSource& source) {
@@ -301,10 +316,10 @@ Result<std::vector<std::string>> stage_disks(Environment& env, const VmwareSourc
         files[i] =
             TRY(assemble_disk(source, disks[i], base,
                               workspace.staging() / fmt::format("disk{}.vmdk", i + 1), workspace));
+        TRY(check_self_contained(env, files[i], disks[i].file));
         const VmdkFacts facts = TRY(inspect_vmdk(env, files[i]));
-        // A downloaded appliance must not get a copy of this host's files.
-        if (std::ranges::count(facts.files, SourcePath(files[i])) != std::ssize(facts.files)) {
-            return damaged_source(disks[i].file + " refers to other files");
+        if ((facts.bytes - 1) >> 20 > (disks[i].bytes - 1) >> 20) {
+            return damaged_source(disks[i].file + " is larger than the OVF descriptor states");
         }
     }
     return files;

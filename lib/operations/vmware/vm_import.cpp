@@ -266,18 +266,18 @@ Step conversion_step(Environment& env, const ImportJob& job) {
 Result<HeldLocks> lock_cluster_for_import(Environment& env) {
     const site::Topology topology = TRY(load_topology(env));
     Result<HeldLocks> held;
+    const Milliseconds interval(4000 + system_random() % 2000); // two nodes must not retry in step
     bool announced = false;
-    static_cast<void>(
-        poll_until(env.clock, env.deadline(import_lock_timeout), std::chrono::seconds(5), [&] {
-            held = acquire_locks(env, Locks(), other_node_names(env, topology));
-            if (held || held.error().kind != ErrorKind::conflict) {
-                return true;
-            }
-            if (!std::exchange(announced, true)) {
-                env.reporter.activity(env.node, "wait for another twinsite command to finish");
-            }
-            return false;
-        }));
+    static_cast<void>(poll_until(env.clock, env.deadline(import_lock_timeout), interval, [&] {
+        held = acquire_locks(env, Locks(), other_node_names(env, topology));
+        if (held || held.error().kind != ErrorKind::conflict) {
+            return true;
+        }
+        if (!std::exchange(announced, true)) {
+            env.reporter.activity(env.node, "wait for another twinsite command to finish");
+        }
+        return false;
+    }));
     return held;
 }
 
@@ -338,6 +338,11 @@ Result<Plan> plan(Environment& env, const ImportVmRequest& request) {
     }
     // Whatever `vm add` would refuse, such as an invalid name, is refused before the conversion.
     const AddVmRequest trial = TRY(addition_for(job, converted));
+    if (!env.checkpoint.get(import_began_key).empty() && !topology_committed(env)) {
+        env.reporter.warning(
+            "notice: another command has changed the topology; first delete any volumes of the "
+            "unfinished run with \"twinsite volume remove --delete-data\"");
+    }
     const Plan later = TRY(plan(env, trial));
     result.refusal = later.refusal;
     for (const Step& step : later.steps) {

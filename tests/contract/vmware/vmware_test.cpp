@@ -62,6 +62,8 @@ TEST(VmImport, a_damaged_source_changes_nothing) {
         printf damage | dd of=guest.ova bs=1K seek=500 conv=notrunc
         refuses 'system.vmdk does not match its checksum' guest.ova --no-convert
         rm vm/guest.mf
+        qemu-img create -f vmdk -b system.vmdk -F vmdk 'vm/data 1.vmdk'
+        refuses 'refers to other files' vm/guest.ovf --no-convert
         qemu-img convert -f raw -O vmdk -o subformat=monolithicFlat data.raw 'vm/data 1.vmdk'
         refuses 'refers to other files' vm/guest.ovf --no-convert
         truncate -s 7M 'vm/data 1-flat.vmdk'

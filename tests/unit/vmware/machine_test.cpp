@@ -143,6 +143,9 @@ TEST(VmwareMachine, the_domain_gets_the_devices_that_the_conversion_chose) {
         <interface><model type='rtl8139'/><link state='down'/></interface></devices>
         <cpu><topology sockets='1' cores='2' threads='1'/></cpu></domain>)");
     EXPECT_EQ(site::to_text(domain), site::to_text(expected.value()));
+    machine.uefi = machine.secure_boot = true; // requires Q35, which has no IDE
+    ASSERT_TRUE(adapt_domain(domain, machine, drivers));
+    EXPECT_THAT(site::to_text(domain), HasSubstr("sata"));
     machine.disks.emplace_back();
     EXPECT_FALSE(drivers_of(machine, converted));
     EXPECT_EQ(drive_letters(27), "ab");
