@@ -34,12 +34,12 @@ export const choicesOf = names => names.map(name => [name, name]);
 /** @param {Change} change */
 export const initialValues = ({ fields = [] }) => fields.map(field => field.value ?? field.choices?.[0]?.[0] ?? "");
 
-/** A positional value with a leading hyphen would be read as an option. @param {Change} change @param {string[]} values */
+/** A leading hyphen could denote an option or standard output. @param {Change} change @param {string[]} values */
 export function validate({ fields = [] }, values) {
     for (const [index, field] of fields.entries()) {
         const value = values[index].trim();
         if (field.required && !value) return `${field.label} is required.`;
-        if (!field.option && value.startsWith("-")) return `${field.label} must not start with a hyphen.`;
+        if (value.startsWith("-")) return `${field.label} must not start with a hyphen.`;
     }
     return "";
 }

@@ -38,6 +38,6 @@ export const restore = ({ name }, store, { backup, disks }) => ({
     args: ["restore", `vm:${name}`, `--from=${store}`, `--backup=${backup}`],
     fields: disks.map(disk => ({
         label: `Destination of ${disk.name}`, option: "--to",
-        help: "An unused LUN/VOLUME or a file. Leave empty to overwrite the disk of the stopped VM",
+        help: "An unused LUN/VOLUME or a file. Leave all destinations empty to overwrite the disks of the stopped VM",
     })),
 });

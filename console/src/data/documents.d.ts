@@ -50,7 +50,8 @@ interface VmDetails {
 
 interface LoadSample { time: number; cpus: number; memory_mib: number; disk_mib_s: number; network_mib_s: number }
 interface LoadCounters {
-    node: string; time_ms: number; cpu_seconds: number; memory_mib: number; disk_mib: number; network_mib: number;
+    node: string; time_ms: number;
+    cpu_seconds: number | null; memory_mib: number | null; disk_mib: number | null; network_mib: number | null;
 }
 
 interface Snapshot { of: string; name: string; taken: number; volume: string; node: string; state: string }

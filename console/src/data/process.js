@@ -1,6 +1,6 @@
 // Runs programs on the host through Cockpit, always from an argument vector.
 
-const TIMEOUT_MS = 180_000;
+const TIMEOUT_MS = 900_000; // a plan may have to read a whole ISO image
 const RETRY_MS = 2000;
 
 /** The options of a channel that runs a program. @param {string[]} argv @param {boolean} admin */

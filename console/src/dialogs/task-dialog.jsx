@@ -7,7 +7,7 @@ import { resultLook } from "../ui/states.js";
 
 /** @param {TaskEvent} event */
 const describe = ({ node, step, activity, message, warning }) =>
-    [node, step, activity, message, warning && `Warning: ${warning}`].filter(Boolean).join(": ");
+    [node, step, activity, message, warning].filter(Boolean).join(": ");
 
 /** @param {{task: Task}} props */
 export function TaskProgress({ task: { transfer, events } }) {

@@ -73,10 +73,11 @@ test("a resync shows its progress, and unknown states are not good", () => {
     assert.deepEqual([null, 0, 0.5, 1536, 2 ** 21].map(size), ["–", "0 MiB", "512 KiB", "1.5 GiB", "2 TiB"]);
 });
 
-test("there is no rate across a migration or a restart", () => {
+test("there is no rate across a migration, a restart or a missing counter", () => {
     const before = { node: "a", time_ms: 0, cpu_seconds: 10, memory_mib: 1, disk_mib: 0, network_mib: 2 };
     const now = { node: "a", time_ms: 2000, cpu_seconds: 11, memory_mib: 64, disk_mib: 8, network_mib: 2 };
     assert.deepEqual(ratesBetween(before, now), { cpus: 0.5, memory_mib: 64, disk_mib_s: 4, network_mib_s: 0 });
     assert.equal(ratesBetween(before, { ...now, node: "b" }), null);
     assert.equal(ratesBetween(before, { ...now, cpu_seconds: 1 }), null);
+    assert.equal(ratesBetween({ ...before, disk_mib: null }, now).disk_mib_s, NaN);
 });
