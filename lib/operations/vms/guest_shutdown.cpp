@@ -11,6 +11,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <set>
 
 namespace twinsite::operations {
 
@@ -29,6 +30,17 @@ struct RunningGuest {
     std::string domain;
     std::string error{}; ///< why the request was not delivered, or its state is unknown
 };
+
+/// Adds the resources that have a recurring monitor in their history below ELEMENT.
+void collect_monitored(const site::Xml& element, std::set<std::string_view>& resources) {
+    for (const site::Xml& child : element.children) {
+        if (child.name == "lrm_rsc_op" && child.get("interval") != "0" &&
+            !child.get("id").ends_with("_last_failure_0")) {
+            resources.insert(element.get("id"));
+        }
+        collect_monitored(child, resources);
+    }
+}
 
 class GuestShutdownRun {
 public:
@@ -80,14 +92,14 @@ public:
                                   timeout_.count() / 1000)
                     : fmt::format("{} could not be shut down: {}", guest.vm, guest.error));
         }
-        return fail(ErrorKind::timeout, join(causes, "; ") +
-                                            ". Check the guest with \"twinsite vm console\", allow "
-                                            "more time, or add --force to power it off.");
+        return fail(ErrorKind::timeout,
+                    join(causes, "; ") + ". Check the guest with \"twinsite vm console\", raise "
+                                         "its shutdown_timeout, or add --force to power it off.");
     }
 
 private:
     Status shut_down() {
-        GuardedLease held = TRY(begin_lease(env_, timeout_));
+        GuardedLease held = TRY(begin_lease(env_, timeout_ + 2 * guest_request_timeout));
         const auto suspend = [&](site::Xml& cib) -> Status {
             for (const RunningGuest& guest : running_) {
                 held.lease.set_meta(*TRY(vm_primitive(cib, site::vm_id(guest.vm))), "maintenance",
@@ -96,8 +108,9 @@ private:
             return {};
         };
         TRY(edit_cib(env_, suspend));
+        TRY(wait_for_maintenance());
         if (how_.force) { // if this fails, the resource agent has further means
-            send({"destroy"}, guest_request_timeout, env_.deadline(timeout_));
+            send({"destroy"}, guest_request_timeout, env_.deadline(guest_request_timeout));
             retire([](const RunningGuest& /*guest*/) { return true; });
         } else {
             request_and_wait();
@@ -106,14 +119,37 @@ private:
         return held.guard.commit();
     }
 
+    /// A monitor that outlasts this wait may record the shutdown as a failure.
+    Status wait_for_maintenance() {
+        std::string moved;
+        const auto is_quiet = [&](const Live& live) {
+            std::set<std::string_view> monitored;
+            collect_monitored(live.cib, monitored);
+            bool quiet = true;
+            for (const RunningGuest& guest : running_) {
+                const std::string id = site::vm_id(guest.vm);
+                const site::ResourceState* now = live.state.resource(id);
+                moved = now == nullptr || steady_node(*now) != guest.host ? guest.vm : moved;
+                quiet = quiet && !monitored.contains(id);
+            }
+            return quiet || !moved.empty();
+        };
+        static_cast<void>(wait_for_vms(env_, {}, guest_request_timeout, is_quiet));
+        return moved.empty() || how_.force
+                   ? Status()
+                   : fail(ErrorKind::conflict,
+                          moved + " has just failed or begun to move: try again");
+    }
+
     void request_and_wait() {
-        const Deadline deadline = env_.deadline(timeout_);
         const auto none_left = [this] {
             poll_hosts();
             return std::ranges::none_of(running_,
                                         [](const auto& guest) { return guest.error.empty(); });
         };
-        auto errors = send({"shutdown", "--mode", "acpi"}, guest_request_timeout, deadline);
+        auto errors = send({"shutdown", "--mode", "acpi"}, guest_request_timeout,
+                           env_.deadline(guest_request_timeout));
+        const Deadline deadline = env_.deadline(timeout_);
         poll_until(env_.clock, env_.deadline(std::min(guest_agent_delay, timeout_ / 2)),
                    guest_poll_interval, none_left);
         const auto again = send({"shutdown", "--mode", "agent"}, guest_agent_timeout, deadline);

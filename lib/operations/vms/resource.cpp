@@ -49,6 +49,24 @@ Result<bool> any_scheduled(Environment& env, const site::Xml& cib,
     });
 }
 
+/// Reads the cluster unless its revision is still SEEN. Retries, as an election may require.
+Status refresh_live(Environment& env, Live& live, std::string& seen) {
+    const auto attempt = [&]() -> Status {
+        if (std::string revision = TRY(env.cluster.revision()); revision != seen) {
+            live.cib = TRY(env.cluster.read());
+            live.state = TRY(quick_state(env, live.cib));
+            seen = std::move(revision);
+        }
+        return {};
+    };
+    Status done;
+    poll_until(env.clock, env.deadline(std::chrono::seconds(40)), std::chrono::seconds(1), [&] {
+        done = attempt();
+        return done.has_value();
+    });
+    return done;
+}
+
 } // namespace
 
 Result<site::ClusterState> quick_state(Environment& env, site::Xml cib) {
@@ -200,11 +218,7 @@ Result<Live> wait_for_vms(Environment& env, const std::vector<std::string>& reso
     Deadline idle = env.deadline(vm_idle_period);
     std::string seen;
     for (Live live;; env.clock.pause(vm_poll_interval)) {
-        if (std::string revision = TRY(env.cluster.revision()); revision != seen) {
-            seen = std::move(revision);
-            live.cib = TRY(env.cluster.read());
-            live.state = TRY(quick_state(env, live.cib));
-        }
+        TRY(refresh_live(env, live, seen));
         const bool busy = TRY(any_in_transition(live.state, resources));
         if (done(live)) {
             return live;
