@@ -108,6 +108,24 @@ void remove_auth_elements(site::Xml& element) {
     std::ranges::for_each(element.children, remove_auth_elements);
 }
 
+/// To build a command line, libvirt creates tap devices and opens devices of the host, which the
+/// running guest may be using.
+void disconnect_from_host(site::Xml& domain) {
+    const std::set<std::string> on_host{"channel",   "console",  "filesystem", "hostdev",
+                                        "parallel",  "redirdev", "serial",     "shmem",
+                                        "smartcard", "tpm",      "vsock"};
+    const std::set<std::string> in_guest{"address", "boot", "mac", "model"};
+    auto& devices = domain.ensure("devices").children;
+    std::erase_if(devices, [&](const site::Xml& device) { return on_host.contains(device.name); });
+    for (site::Xml& device : devices) {
+        if (device.name == "interface") {
+            device.attributes = {{"type", "user"}};
+            std::erase_if(device.children,
+                          [&](const site::Xml& part) { return !in_guest.contains(part.name); });
+        }
+    }
+}
+
 } // namespace
 
 Result<deploy::Program> hotplug_command(const HardwareGoal& goal, const site::Xml& live,
@@ -182,6 +200,7 @@ Result<std::vector<PendingHardware>> hotplug(Environment& env, Session& host, gr
 
 Status validate_domain(Session& host, site::Xml domain) {
     remove_auth_elements(domain); // a later step may have yet to define the secret
+    disconnect_from_host(domain);
     return host.execute({"virsh", "domxml-to-native", "qemu-argv", "--xml", "/dev/stdin"},
                         site::to_text(domain));
 }

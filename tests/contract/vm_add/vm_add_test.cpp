@@ -98,6 +98,7 @@ TEST_F(VmCommands, a_vm_boots_its_installer_and_starts_with_changed_hardware) {
         virsh destroy db
 
         crm_attribute --type crm_config --name maintenance-mode --delete
+        sed -i 's/<cib /&have-quorum="1" /' /cib.xml
         twinsite vm set db --max-cpus 9999 --yes 2>&1 | grep 'libvirt does not accept'
         twinsite vm set db --memory 24M --cpus 2 --eject sdb --add-nic br0 --yes
         test "$(ls /var/lib/libvirt/images | cut -c 30-)" = my--CD-.iso
