@@ -16,7 +16,7 @@ from storage_lab import MIB, require, sh
 BACKUPS = "/lab/own/backups"
 KILLED_SHARE = 0.25
 MOST_VOLUMES = 4
-LARGEST_MIB = 20
+LARGEST_MIB = 16
 DRBD_METADATA = 40 * 1024
 
 
@@ -105,7 +105,9 @@ class Model:
     def add(self) -> None:
         provided(len(self.volumes) < MOST_VOLUMES)
         name = f"red/v{self.seed}x{self.steps}"
-        self.run(f"volume add {name} --size {self.chance.randint(5, LARGEST_MIB // 2)}M")
+        # Clones and moves need a volume that fits a VM. twinsite adds at least 3 MiB to the requested size.
+        fitting = len(self.disk(self.pick(list(self.vms)))) // MIB - 3
+        self.run(f"volume add {name} --size {self.chance.choice([fitting, self.chance.randint(5, 10)])}M")
         self.volumes[name] = bytearray(lab.size(name))
 
     def write(self) -> None:

@@ -10,7 +10,7 @@ import storage_hazards
 import storage_lab as lab
 from storage_model import Model
 
-SAVED = Path("/tmp/storage-progress")
+SAVED = Path("/var/tmp/storage-progress")
 
 
 @dataclass
@@ -57,7 +57,7 @@ def main() -> None:
         sys.exit(f"FAILED: {failure}\n{lab.sh('lvs; cat /proc/drbd; crm_mon -1rf || true')}")
     finally:
         with SAVED.open("wb") as file:
-            pickle.dump(progress, file)
+            pickle.dump(progress, file, protocol=5)  # earlier ones copy each bytearray
 
 
 if __name__ == "__main__":
