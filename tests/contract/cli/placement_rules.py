@@ -144,6 +144,7 @@ class ManualMoves(unittest.TestCase):
             Path("/usr/sbin", name).write_text(f"#!/bin/sh\n{script}\n")
         self.topology = example(third_hosts=True)
         start(self.topology)
+        run("cibadmin", "--modify", "--xml-text", '<cib dc-uuid="1"/>')
         self.daemon_sets({"twinsite-settled"})
 
     def daemon_sets(self, expected):
