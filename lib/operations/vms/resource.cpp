@@ -10,6 +10,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <set>
 
 namespace twinsite::operations {
 
@@ -67,11 +68,46 @@ Status refresh_live(Environment& env, Live& live, std::string& seen) {
     return done;
 }
 
+bool is_negative_probe(const site::Xml& action) {
+    return action.get("operation") == "monitor" && action.get("interval") == "0" &&
+           action.get("rc-code") == "7" && action.get("op-status") == "0" &&
+           action.get("id").ends_with("_last_0");
+}
+
+/// Most of the history says that a VM was not found on a node, which matters to its state only if
+/// that node took part in a migration.
+void drop_negative_probes(site::Xml& status) {
+    std::map<std::string, site::Xml*> histories;
+    std::set<std::pair<std::string, std::string>> needed; // resources with nodes
+    for (site::Xml& node : status.children) {
+        if (site::Xml* lrm = node.child("lrm")) {
+            site::Xml& history = lrm->ensure("lrm_resources");
+            histories.emplace(node.get("uname"), &history);
+            for (const site::Xml& resource : history.children) {
+                for (const site::Xml& action : resource.children) {
+                    if (action.has("migrate_target")) {
+                        needed.emplace(resource.get("id"), action.get("migrate_source"));
+                        needed.emplace(resource.get("id"), action.get("migrate_target"));
+                    }
+                }
+            }
+        }
+    }
+    for (const auto& each : histories) {
+        std::erase_if(each.second->children, [&](const site::Xml& resource) {
+            return resource.get("type") == "vm" &&
+                   std::ranges::all_of(resource.children, is_negative_probe) &&
+                   !needed.contains({std::string(resource.get("id")), each.first});
+        });
+    }
+}
+
 } // namespace
 
 Result<site::ClusterState> quick_state(Environment& env, site::Xml cib) {
     // Constraints decide what happens next, not what is running.
     cib.ensure("configuration").ensure("constraints").children.clear();
+    drop_negative_probes(cib.ensure("status"));
     return env.cluster.state_in(cib);
 }
 
