@@ -190,16 +190,19 @@ Result<Plan> plan(Environment& env, const InitRequest& request) {
     if (env.options.dry_run) { // the output is a valid topology file
         env.reporter.result("findings", to_json(findings));
         env.reporter.note(text);
-        return Plan();
+    } else {
+        report_new_hosts(env, *topology, reports);
+        env.reporter.findings(findings);
     }
-    report_new_hosts(env, *topology, reports);
-    env.reporter.findings(findings);
     const auto write = [&env, path, text] {
         return create_topology_file(path, text + "\n").map([&] {
             env.reporter.result("written", true);
         });
     };
-    return Plan{{{.node = env.node, .name = "write the topology", .run = write}},
+    return Plan{{{.node = env.node,
+                  .name = "write the topology",
+                  .run = write,
+                  .quiet = env.options.dry_run}},
                 fmt::format("Wrote {}. Next, run \"twinsite deploy\".", path)};
 }
 
