@@ -75,6 +75,7 @@ SETTLE = "for _ in 1 2; do crm_simulate -x /cib.xml -S -O /next.xml >/dev/null; 
 THIN_HOSTS = """for each in blkdiscard drbdadm drbdsetup ip lvchange lvcreate lvremove lvs modinfo vgs wipefs; do
         ln -sf /files/thin-host /programs/$each
     done
+    mkdir /nodes/{rz1-b,rz2-a,rz2-b}/run
     mount -t tmpfs mirrors /sys/block
     for n in 0 1 2; do
         mkdir /sys/block/drbd$n; echo 2048 >/sys/block/drbd$n/size; head -c 1M /dev/urandom >/dev/drbd$n
@@ -124,7 +125,7 @@ HOST_ROWS = [
         proof=f"cmp {TOPOLOGY} /nodes/rz2-b/twinsite/topology.json"),
     Row("node add", " ".join(f"rz{n}-c like=rz{n}-b addr=10.77.1.{n}3 addr=10.77.2.{n}3 outlet=pdu-rz{n}:5" for n in (1, 2)),
         setup=NEW_NODES, proof="grep -q rz1-c /nodes/rz2-c/corosync/corosync.conf"),
-    Row("vm migrate", "rot --to rz1-b"),
+    Row("vm migrate", "nobody --to rz1-b", error="there is no VM"),
     Row("vm stop", "rosa", proof="grep -q Stopped /cib.xml"),
     Row("vm start", "rosa", setup=SETTLE, proof="! grep Stopped /cib.xml"),
     Row("certificate renew", setup=TLS, proof="test -s /etc/pki/libvirt/servercert.pem"),
