@@ -130,7 +130,12 @@ public:
             std::count_if(topology.nodes.begin(), topology.nodes.end(), [&](const Node& node) {
                 return node.compute && node.site == site && possible(node);
             });
-        const std::string host = memory_.roomiest(site, vm, possible);
+        std::string host = memory_.roomiest(site, vm, possible);
+        if (host.empty() && memory_.separation().has_strict_partner(vm)) {
+            Vm without_rules = vm; // it may evict a partner, and that choice must be stable too
+            without_rules.name.clear();
+            host = memory_.roomiest(site, without_rules, possible);
+        }
         memory_.take(host, vm);
         return choices > 1 ? host : std::string{};
     }

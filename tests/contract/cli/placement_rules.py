@@ -105,6 +105,11 @@ class Rules(unittest.TestCase):
         topology["vms"]["rosa"].update(group="shop", priority=20)
         self.compare(topology, {"node:rz1-b": ("rz1-a", None)})
 
+    def test_a_strict_rule_evicts_a_predictable_partner(self):
+        topology = example(strict=True, vms=["rot", "blau", "cyan"])
+        topology["vms"]["rosa"]["priority"] = 20
+        self.compare(topology, {"site:rz1": ("rz2-a", "rz2-b")})
+
     def test_a_site_rule_falls_back_to_different_hosts(self):
         self.compare(example(scope="site", vms=["rot", "blau"]), {"site:rz1": ("rz2-b", "rz2-a")})
 
