@@ -164,6 +164,7 @@ Status update_manual_moves(ManualMoves& moves, MoveRound round, process::Command
     }
     const auto constraints = TRY(query_move_constraints(moves.node, runner, deadline));
     if (constraints.pattern.empty() && !constraints.has_attributes) {
+        moves = {}; // the name may be from Debian's default cluster, which deploy replaces
         return {};
     }
     moves.requested.insert(constraints.requested.begin(), constraints.requested.end());

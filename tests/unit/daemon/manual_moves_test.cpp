@@ -20,7 +20,9 @@ protected:
         std::string calls;
         host.programs = [&](const std::vector<std::string>& words) {
             process::Output output;
-            if (words[0] == "cibadmin") {
+            if (words[0] == "crm_node") {
+                output.out = "a\n";
+            } else if (words[0] == "cibadmin") {
                 output.out =
                     "<xpath-query><rsc_location id='twinsite-yield-a' rsc-pattern='^(vm_x)$'/>" +
                     constraint + "</xpath-query>";
@@ -52,6 +54,12 @@ TEST_F(ManualMoveRounds, remember_a_request_until_the_migration_has_ended) {
               "");
     EXPECT_TRUE(moves.postponed);
     EXPECT_THAT(updates(MoveRound::full, "", away), HasSubstr("twinsite-moved-vm_x"));
+}
+
+TEST_F(ManualMoveRounds, follow_a_change_of_the_node_name) {
+    moves.node = "node1";
+    EXPECT_EQ(updates(MoveRound::routine, "", ""), "");
+    EXPECT_THAT(updates(MoveRound::routine, "", ""), HasSubstr("twinsite-settled"));
 }
 
 TEST_F(ManualMoveRounds, forget_a_request_that_moved_nothing) {
