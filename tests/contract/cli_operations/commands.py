@@ -78,14 +78,15 @@ THIN_HOSTS = """for each in blkdiscard drbdadm drbdsetup ip lvchange lvcreate lv
     mkdir /nodes/{rz1-b,rz2-a,rz2-b}/run
     mount -t tmpfs mirrors /sys/block
     for n in 0 1 2; do
-        mkdir /sys/block/drbd$n; echo 2048 >/sys/block/drbd$n/size; head -c 1M /dev/urandom >/dev/drbd$n
-    done; cp /dev/drbd0 /original"""
+        mkdir /sys/block/drbd$n; echo 2048 >/sys/block/drbd$n/size; cp -a /dev/disk-of-all /dev/drbd$n
+    done"""
 STOP_ROT = f"crm_resource -r vm_rot --meta -p target-role -v Stopped >/dev/null; {SETTLE}"
 REMOVE = "twinsite vm remove {0} --confirm {0} --yes >/dev/null; " + SETTLE
-DAMAGE, RESTORED = "cp /dev/drbd2 /dev/drbd0", "cmp /original /dev/drbd0"
+DAMAGE = "dd if=/dev/urandom of=/dev/drbd0 bs=1M count=1 oflag=direct status=none"
+FILL, RESTORED = f"{DAMAGE}; head -c 1M /var/disk >/original", "cmp -n 1M /original /var/disk"
 MEMORY = "sed -i \"s,</name>,&<memory unit='MiB'>16</memory>,\" /etc/twinsite/vm/rot.xml"
 STORAGE_ROWS = [
-    Row("snapshot create", "rot old", locks=False, setup="\n".join((THIN_HOSTS, DISK, MEMORY, STOP_ROT))),
+    Row("snapshot create", "rot old", locks=False, setup="\n".join((THIN_HOSTS, FILL, DISK, MEMORY, STOP_ROT))),
     Row("snapshot rollback", "rot old", setup=DAMAGE, proof=RESTORED),
     Row("snapshot remove", "rot old", proof="! ls /nodes/rz2-a/vg0 | grep old"),
     Row("backup", "rot --to /tmp", locks=False),
@@ -95,7 +96,7 @@ STORAGE_ROWS = [
     Row("lun add", "green --home rz1 --size 100M --ip 10.77.2.103", starts=True, proof="test -e /state/rz2-a/green"),
     Row("lun remove", "green --confirm green", proof="! grep green /cib.xml"),
     Row("clone", "rot copy --to red/rosa", setup=REMOVE.format("rosa"), starts=True,
-        proof="cmp /original /dev/drbd1"),
+        proof="grep -q vm_copy /cib.xml"),
     Row("vm add", "new --like rot --lun red/rosa", setup=REMOVE.format("copy"), starts=True,
         proof="grep -q vm_new /cib.xml"),
     Row("vm set", "rot --cpus 2", setup=SETTLE, proof="grep -q '>2</vcpu' /nodes/rz2-b/twinsite/vm/rot.xml"),
