@@ -25,9 +25,6 @@
 
 export const WAIT = "--wait=1800";
 
-/** @type {Field} */
-export const ALLOW_RESTARTS = { label: "Proceed even if VMs must stop or restart", option: "--allow-restarts", flag: true };
-
 /** @param {string[]} names @returns {[string, string][]} */
 export const choicesOf = names => names.map(name => [name, name]);
 

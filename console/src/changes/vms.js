@@ -1,5 +1,5 @@
 // Changes to a VM's existence, power state and location.
-import { ALLOW_RESTARTS, choicesOf, WAIT } from "./change.js";
+import { choicesOf, WAIT } from "./change.js";
 
 /** @import { Change } from "./change.js" */
 
@@ -60,6 +60,5 @@ export const changeSite = ({ name, home }, { sites }) => ({
     fields: [
         { label: "New home site", option: "--to", choices: choicesOf(sites.filter(site => site !== home)) },
         { label: "Also move its LUN and all other VMs on it", option: "--with-lun", flag: true },
-        ALLOW_RESTARTS,
     ],
 });

@@ -8,6 +8,8 @@ import { commandLine } from "../ui/format.js";
 import { Alert, State } from "../ui/indicators.jsx";
 import { Input } from "./form.jsx";
 
+const ALLOW_RESTARTS = "--allow-restarts";
+
 /** @param {{plan: Plan}} props */
 function PlanDetails({ plan: { steps = [], messages = [], warnings = [], preflight = [], findings } }) {
     const checks = preflight.filter(check => check.verdict !== "ok").map(check => `${check.node}: ${check.text}`);
@@ -39,15 +41,17 @@ function PlanDetails({ plan: { steps = [], messages = [], warnings = [], preflig
  * @param {() => void} props.onClose
  */
 export function Review({ change, onStarted, onBack, onClose }) {
+    const [restarts, setRestarts] = useState("");
+    const request = restarts ? [...change.args, ALLOW_RESTARTS] : change.args;
     /** @type {import("../data/query.js").Answer<Plan>} */
-    const plan = useQuery([...change.args, "--dry-run"]);
+    const plan = useQuery([...request, "--dry-run"]);
     const [typed, setTyped] = useState("");
     const [launch, setLaunch] = useState({ busy: false, error: "" });
     const heading = useRef(/** @type {HTMLHeadingElement | null} */ (null));
     useEffect(() => heading.current?.focus(), []);
-    const args = [...change.args, "--yes"];
+    const args = [...request, "--yes"];
     const steps = plan.error ? undefined : plan.data?.steps;
-    const destructive = change.destructive || args.includes("--allow-restarts") || steps?.some(step => step.destructive);
+    const destructive = change.destructive || restarts || steps?.some(step => step.destructive);
     const ready = steps && !launch.busy && (!destructive || typed === change.subject);
 
     /** @param {import("react").FormEvent} event */
@@ -67,6 +71,9 @@ export function Review({ change, onStarted, onBack, onClose }) {
             {plan.error && <Alert tone="bad" title="This change cannot be made">{plan.error}</Alert>}
             {plan.data && <PlanDetails plan={plan.data} />}
             {steps?.length === 0 && <p>There is nothing to change.</p>}
+            {(restarts || plan.error?.includes(ALLOW_RESTARTS)) &&
+                <Input field={{ label: "Proceed even if VMs stop or restart", flag: true }} value={restarts}
+                    onChange={setRestarts} />}
             <h3>Equivalent command</h3>
             <pre className="command">{commandLine(args)}</pre>
             {steps && destructive &&

@@ -27,10 +27,10 @@ export function ConsoleCard({ title, relay, actions, children }) {
 
     return (
         <Card title={title} actions={<><span role="status"><State {...relay.look} /></span>{actions}</>}>
+            <div onKeyDownCapture={release}>{children}</div>
             <small ref={hint} tabIndex={-1}>
                 {relay.cause ?? "Click the console to type. Shift+Escape releases the keyboard."}
             </small>
-            <div onKeyDownCapture={release}>{children}</div>
         </Card>
     );
 }
