@@ -1,4 +1,5 @@
 // A VM's life in the web console, on a real cluster: lab/web-console up [--reuse] node tests/cluster/console/lab.js
+// Further arguments, VM STEP..., repeat single steps.
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { fileURLToPath } from "node:url";
@@ -6,7 +7,7 @@ import { fileURLToPath } from "node:url";
 import { Console, launch } from "../../host/console/browser.js";
 import { expectLines, typeOnScreen, typeOnSerial } from "../../host/console/guest.js";
 
-const VM = `web${Date.now() % 1000}`;
+const [VM = `web${Date.now() % 1000}`, ...SELECTED] = process.argv.slice(2);
 const TIMEOUT_MS = 240_000;
 const LAB = fileURLToPath(new URL("../../../lab/lab", import.meta.url));
 
@@ -41,7 +42,7 @@ async function create(ui) {
 }
 
 async function typeAndMigrate(ui) {
-    await ui.open("Serial console");
+    await ui.open("VMs", VM, "Serial console");
     await typeOnSerial(ui, "before");
     await expectLines(ui, 1);
     const host = await migrate(ui);
@@ -52,6 +53,11 @@ async function typeAndMigrate(ui) {
     await typeOnScreen(ui, await migrate(ui));
 }
 
+async function showLoad(ui) {
+    await ui.open("VMs", VM, "Load");
+    await ui.sees(/peak \d/, ui.labelled("CPU"));
+}
+
 async function refuseViewer(ui, browser) {
     const viewer = await Console.logIn(browser, "viewer", TIMEOUT_MS);
     await viewer.open("VMs", VM);
@@ -60,11 +66,12 @@ async function refuseViewer(ui, browser) {
     assert.equal(await viewer.spawn(stop, "require"), "access-denied");
     assert.match(await viewer.spawn(stop), /permission|root/i);
     await viewer.page.close();
+    await ui.open("VMs", VM);
     await runningOn(ui);
 }
 
 async function protect(ui) {
-    await ui.open("Snapshots");
+    await ui.open("VMs", VM, "Snapshots");
     await ui.change("Take snapshot", { values: { "Snapshot name": "first" } });
     await ui.sees("Good", ui.row("first"));
     await ui.screenshot("lab-snapshots");
@@ -83,7 +90,7 @@ function reportDelay(victim, shown) {
 }
 
 async function cutPower(ui) {
-    await ui.open("Serial console");
+    await ui.open("VMs", VM, "Serial console");
     const victim = await runningOn(ui);
     lab("power", victim, "off");
     try {
@@ -108,6 +115,7 @@ async function cutPower(ui) {
 
 async function restoreAndRemove(ui) {
     await ui.open("VMs", VM, "Backups");
+    await ui.frame.getByLabel("Location").fill("/var/backups");
     await ui.change("Power off", { name: VM });
     await ui.change("Restore", { values: {}, name: VM });
     await ui.change("Remove", { name: VM });
@@ -121,10 +129,11 @@ async function restoreAndRemove(ui) {
 const browser = await launch();
 try {
     const ui = await Console.logIn(browser, "admin", TIMEOUT_MS);
-    for (const step of [create, typeAndMigrate, refuseViewer, protect, cutPower, restoreAndRemove]) {
+    for (const step of [create, typeAndMigrate, showLoad, refuseViewer, cutPower, protect, restoreAndRemove]) {
+        if (SELECTED.length > 0 && !SELECTED.includes(step.name)) continue;
         const began = Date.now();
         await step(ui, browser).catch(error => ui.fail(error));
-        console.log(`${step.name}: passed in ${Math.round((Date.now() - began) / 1000)} s`);
+        console.log(`${VM} ${step.name}: passed in ${Math.round((Date.now() - began) / 1000)} s`);
     }
     assert.deepEqual(ui.errors, []);
 } finally {

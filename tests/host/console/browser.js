@@ -23,7 +23,8 @@ export class Console {
 
     static async logIn(browser, user, timeout = 60_000) {
         const ui = new Console();
-        ui.page = await browser.newPage({ viewport: WIDE, reducedMotion: "reduce", locale: "en-GB" });
+        ui.timeout = timeout;
+        ui.page = await browser.newPage({ viewport: WIDE, reducedMotion: "reduce", locale: "en-US" });
         ui.page.setDefaultTimeout(timeout);
         ui.page.on("pageerror", error => error.stack?.includes("/twinsite/") && ui.errors.push(error.stack));
         ui.page.on("console", message => {

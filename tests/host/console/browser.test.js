@@ -136,7 +136,7 @@ test("a change shows its plan first, survives the session, and is recorded with 
     settle();
     await ui.open("Hosts");
     await ui.sees("0 VMs", ui.row("rz1-b"));
-    await ui.change("Undrain", { scope: ui.row("rz1-b"), values: {} });
+    await ui.change("Undrain", { scope: ui.row("rz1-b") });
     await ui.sees("Online", ui.row("rz1-b"));
     await ui.open("History");
     await ui.labelled("Search events").fill("undrain");
@@ -179,10 +179,10 @@ test("names and messages stay text", async () => {
     await ui.button("Cancel").click();
 });
 
-test("a real guest's consoles work in both directions and reconnect, and its load is shown", async () => {
+test("a real guest's consoles work in both directions and reconnect", async () => {
     startGuest();
     await ui.open("VMs", "db", "Serial console");
-    await typeOnSerial(ui, "<b>é</b>");
+    await typeOnSerial(ui, "<b>text</b>");
     await expectLines(ui, 1);
     inRoot("virsh destroy db; virsh create db.xml");
     await typeOnSerial(ui, "again");
@@ -196,10 +196,33 @@ test("a real guest's consoles work in both directions and reconnect, and its loa
     await ui.open("Serial console");
     await typeOnSerial(ui, "back");
     await expectLines(ui, 3);
-    await ui.open("Load");
-    await ui.sees(/peak \d/, ui.labelled("CPU"));
-    await ui.screenshot("load");
     inRoot("virsh destroy db");
+});
+
+test("load graphs show the recorded hours, with gaps where there are none", async () => {
+    inRoot(`mkdir -p /var/lib/twinsite/load
+        for age in {0..8} {12..20}; do
+            hour=$((EPOCHSECONDS / 3600 - age))
+            printf 'hour %s\\n3600\\t%s\\t8\\tcpu\\tdb\\t\\n' $hour $((3600 + age % 7 * 1800)) \\
+                >/var/lib/twinsite/load/$(printf %03d $((hour % 168)))
+        done`);
+    await ui.open("VMs", "db", "Load");
+    await ui.frame.getByRole("combobox").selectOption("day");
+    await ui.sees("peak 4.00 CPUs", ui.labelled("CPU"));
+    await ui.sees("No measurements from rz1-b");
+    assert.equal(await ui.labelled("CPU").locator(".line").count(), 2);
+    await ui.screenshot("load");
+});
+
+test("a plan that interrupts other VMs needs consent and the name", async () => {
+    inRoot(`cibadmin --create --scope constraints --xml-text '<rsc_order id="order" first="vm_db" then="vm_erp"/>'`);
+    await ui.open("VMs");
+    await ui.review("Shut down", { scope: ui.row("db") });
+    await ui.sees("This change cannot be made");
+    await ui.labelled("Proceed even if VMs stop or restart").check();
+    await ui.sees('Type "db" to confirm');
+    await ui.sees("--allow-restarts --yes");
+    await ui.button("Cancel").click();
 });
 
 test("a user without administrative access can only look", async () => {

@@ -5,7 +5,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 /** Input is lost while the console reconnects or the guest boots, so this repeats `text` until it is echoed. */
 export async function typeOnSerial(ui, text) {
     const terminal = ui.frame.locator(".serial");
-    for (let attempt = 0; attempt < 90; attempt++) {
+    for (const deadline = Date.now() + ui.timeout; Date.now() < deadline;) {
         await terminal.locator("textarea").focus();
         await ui.page.keyboard.type(text);
         for (let poll = 0; poll < 4; poll++) {
