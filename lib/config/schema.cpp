@@ -120,7 +120,8 @@ public:
         }
     }
     void value(const char* key, const std::vector<std::string>& /*texts*/, site::Field field) {
-        field.required = field.required || field.low > 0;
+        // A list of references may be omitted, even if it must not be empty.
+        field.required = field.required || (field.low > 0 && field.form != site::Form::reference);
         add(key, list_of(string_of(field.form), field), field);
     }
     void value(const char* key, site::Sites /*sites*/, const site::Field& field) {

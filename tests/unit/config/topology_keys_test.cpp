@@ -31,7 +31,7 @@ struct Key {
 
 /// "LUN" for the names in "luns".
 std::string placeholder(std::string_view list) {
-    std::string name(list.substr(0, list.size() - 1));
+    std::string name(list == "anti_affinity" ? "rule" : list.substr(0, list.size() - 1));
     std::transform(name.begin(), name.end(), name.begin(), ::toupper);
     return name;
 }
@@ -145,7 +145,7 @@ std::string page_of(std::string out, const auto& head, const auto& item) {
 // ---- Markdown
 
 bool has_names(std::string_view section) {
-    return section.ends_with('s'); // nodes, luns ...
+    return section.ends_with('s') || section == "anti_affinity"; // nodes, luns ...
 }
 
 std::string markdown() {
