@@ -31,14 +31,16 @@ struct RunningGuest {
     std::string error{}; ///< why the request was not delivered, or its state is unknown
 };
 
-/// Adds the resources that have a recurring monitor in their history below ELEMENT.
-void collect_monitored(const site::Xml& element, std::set<std::string_view>& resources) {
+/// Nodes with resources. A node that a resource has left keeps the monitor in its history.
+using RecordedMonitors = std::set<std::pair<std::string_view, std::string_view>>;
+
+void collect_monitored(const site::Xml& element, std::string_view node, RecordedMonitors& found) {
     for (const site::Xml& child : element.children) {
         if (child.name == "lrm_rsc_op" && child.get("interval") != "0" &&
             !child.get("id").ends_with("_last_failure_0")) {
-            resources.insert(element.get("id"));
+            found.emplace(node, element.get("id"));
         }
-        collect_monitored(child, resources);
+        collect_monitored(child, child.name == "node_state" ? child.get("uname") : node, found);
     }
 }
 
@@ -123,14 +125,14 @@ private:
     Status wait_for_maintenance() {
         std::string moved;
         const auto is_quiet = [&](const Live& live) {
-            std::set<std::string_view> monitored;
-            collect_monitored(live.cib, monitored);
+            RecordedMonitors monitored;
+            collect_monitored(live.cib, "", monitored);
             bool quiet = true;
             for (const RunningGuest& guest : running_) {
                 const std::string id = site::vm_id(guest.vm);
                 const site::ResourceState* now = live.state.resource(id);
                 moved = now == nullptr || steady_node(*now) != guest.host ? guest.vm : moved;
-                quiet = quiet && !monitored.contains(id);
+                quiet = quiet && !monitored.contains({guest.host, id});
             }
             return quiet || !moved.empty();
         };

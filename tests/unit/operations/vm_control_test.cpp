@@ -127,6 +127,19 @@ TEST(VmControl, a_guest_that_ignores_the_shutdown_stays_as_it_was) {
     EXPECT_EQ(fake.host, "");
 }
 
+TEST(VmControl, a_stop_waits_only_for_the_monitor_on_the_current_host) {
+    for (const std::string node : {"rz1-a", "rz1-b"}) {
+        OneVmCluster fake;
+        fake.cluster.cib.ensure("status")
+            .add({"node_state", {{"uname", node}}, {}})
+            .add({"lrm_resource", {{"id", "vm_rot"}}, {}})
+            .add({"lrm_rsc_op", {{"interval", "10000"}}, {}});
+        const Deadline soon = fake.env.deadline(std::chrono::seconds(5));
+        EXPECT_EQ(fake.error_of(StopVmRequest{"rot"}), "");
+        EXPECT_EQ(soon.passed(fake.clock), node == "rz1-b");
+    }
+}
+
 TEST(VmControl, a_start_needs_capacity_and_displaces_no_other_vm) {
     OneVmCluster fake("", example_with(R"("memory_mib": 16)", R"("memory_mib": 300)"));
     fake.reaction.push_back({"vm_rosa", site::MovementKind::stop, "rz1-a", "", ""});
