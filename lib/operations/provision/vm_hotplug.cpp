@@ -103,6 +103,19 @@ Result<site::Xml> domain_after_unplug(Environment& env, Session& host, const sit
     return live;
 }
 
+/// libvirt 9.0 does not open the tray of a drive that was hot-plugged, so that drive is replaced.
+Status run_hotplug_command(Session& host, const site::Xml& live, const site::HardwareChange& change,
+                           const deploy::Program& command) {
+    Status done = host.execute(command.argv, command.input);
+    const site::Xml* drive = site::find_hardware(live, "cdrom", change.device);
+    if (done || drive == nullptr || done.error().message.find("is not open") == std::string::npos) {
+        return done;
+    }
+    const deploy::Program detach = device_command("detach-device", live, *drive);
+    TRY(host.execute(detach.argv, detach.input));
+    return host.execute(device_command("attach-device", live, *drive).argv, command.input);
+}
+
 void remove_auth_elements(site::Xml& element) {
     std::erase_if(element.children, [](const site::Xml& part) { return part.name == "auth"; });
     std::ranges::for_each(element.children, remove_auth_elements);
@@ -180,7 +193,7 @@ Result<std::vector<PendingHardware>> hotplug(Environment& env, Session& host, gr
         if (change.kind == "disk" && change.from.empty()) {
             command->input = TRY(with_disk_grant(env, grants, topology, live, command->input));
         }
-        const Status done = host.execute(command->argv, command->input);
+        const Status done = run_hotplug_command(host, live, change, *command);
         if (!done && done.error().kind != ErrorKind::internal) {
             return fail(done.error()); // virsh has not answered, so the outcome is unknown
         }

@@ -138,7 +138,7 @@ Status release_unused(Environment& env, const VmChange& change) {
     }
     TRY(commit_step(env, {}, edit).run());
     TRY(distribute_topology(env));
-    return apply_step(env, after).run();
+    return TRY(changes_by(env, after)).empty() ? Status() : apply_step(env, after).run();
 }
 
 /// Those of the file, and those that the running guest has yet to get.
@@ -275,6 +275,9 @@ Result<Plan> plan_reservation(Environment& env, const VmChange& change, const Ed
                     fmt::format("the change would interrupt a resource ({}); make room for {}, or "
                                 "apply other edits of the topology first (\"twinsite plan\")",
                                 site::to_text(prediction.interruptions.front()), change.vm.name));
+    }
+    if (prediction.changes.empty() && !env.checkpoint.resumed) {
+        return result;
     }
     if (!env.options.yes) {
         report_prediction(env, prediction);
