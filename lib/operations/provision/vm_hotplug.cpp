@@ -127,14 +127,14 @@ void disconnect_from_host(site::Xml& domain) {
     const std::set<std::string> on_host{"channel",   "console",  "filesystem", "hostdev",
                                         "parallel",  "redirdev", "serial",     "shmem",
                                         "smartcard", "tpm",      "vsock"};
-    const std::set<std::string> in_guest{"address", "boot", "mac", "model"};
     auto& devices = domain.ensure("devices").children;
     std::erase_if(devices, [&](const site::Xml& device) { return on_host.contains(device.name); });
     for (site::Xml& device : devices) {
-        if (device.name == "interface") {
-            device.attributes = {{"type", "user"}};
+        if (device.name == "interface") { // of any type; the substitute occupies its PCI slot
+            device.name = "input";
+            device.attributes = {{"type", "keyboard"}, {"bus", "virtio"}};
             std::erase_if(device.children,
-                          [&](const site::Xml& part) { return !in_guest.contains(part.name); });
+                          [](const site::Xml& part) { return part.name != "address"; });
         }
     }
 }
