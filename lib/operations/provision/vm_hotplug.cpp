@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <nlohmann/json.hpp>
 
 namespace twinsite::operations {
 
@@ -103,17 +104,19 @@ Result<site::Xml> domain_after_unplug(Environment& env, Session& host, const sit
     return live;
 }
 
-/// libvirt 9.0 does not open the tray of a drive that was hot-plugged, so that drive is replaced.
+/// libvirt 9.0 does not open the tray of a drive that was hot-plugged, so QEMU is asked directly.
 Status run_hotplug_command(Session& host, const site::Xml& live, const site::HardwareChange& change,
                            const deploy::Program& command) {
     Status done = host.execute(command.argv, command.input);
     const site::Xml* drive = site::find_hardware(live, "cdrom", change.device);
-    if (done || drive == nullptr || done.error().message.find("is not open") == std::string::npos) {
+    const site::Xml* alias = drive == nullptr ? nullptr : drive->child("alias");
+    if (done || alias == nullptr || done.error().message.find("is not open") == std::string::npos) {
         return done;
     }
-    const deploy::Program detach = device_command("detach-device", live, *drive);
-    TRY(host.execute(detach.argv, detach.input));
-    return host.execute(device_command("attach-device", live, *drive).argv, command.input);
+    const Json request{{"execute", "blockdev-open-tray"},
+                       {"arguments", {{"id", std::string(alias->get("name"))}, {"force", true}}}};
+    TRY(host.execute(virsh("qemu-monitor-command", live, {request.dump()})));
+    return host.execute(command.argv, command.input);
 }
 
 void remove_auth_elements(site::Xml& element) {

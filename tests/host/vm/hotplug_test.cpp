@@ -147,6 +147,9 @@ TEST_F(VmHotplug, live_changes_survive_a_migration_and_a_restart_on_another_host
     site::add_nic(domain, "br1", "52:54:00:00:00:03", "");
     ASSERT_TRUE(site::resize(domain, {384, 0, 2, 0}));
     ASSERT_EQ(converge("a"), "");
+    EXPECT_THAT(
+        virsh("a", {"qemu-monitor-command", "rot", "--hmp", "info block"}),
+        ::testing::AllOf(HasSubstr("only-here.iso"), ::testing::Not(HasSubstr("tray open"))));
     const std::string before = addresses("a");
     expect("a", "migrate_to", 0);
     expect("b", "migrate_from", 0);
