@@ -70,8 +70,10 @@ private:
                                 "<arch name='x86_64'><machine "
                                 "canonical='q35'>q35</machine></arch></guest></capabilities>";
         } else if (command.find("virt-install") != std::string::npos) {
+            const std::string mib = split(command.substr(command.find("--memory=")), "= ").at(1);
             answer.output.out =
-                "<domain type='qemu'><memory>65536</memory><vcpu>1</vcpu><devices>"
+                "<domain type='qemu'><memory unit='MiB'>" + mib +
+                "</memory><vcpu>1</vcpu><devices>"
                 "<interface type='bridge'><source bridge='br0'/></interface></devices></domain>";
         }
         return answer;
