@@ -127,7 +127,8 @@ struct PowerModel : testing::FakeEnvironment {
             site::ResourceState& resource = state.resources[site::vm_id(vm.name)];
             resource.id = site::vm_id(vm.name);
             if (!is_held(cib, resource.id)) {
-                resource.running = {{std::string(place(vm.home), 3) + "-b"}};
+                const std::string host = std::string(place(vm.home), 3) + "-b";
+                resource.running = {{hosts[host].enabled.empty() ? place(vm.home) : host}};
             }
         }
         return state;
