@@ -33,6 +33,8 @@ public:
         : FakeEnvironment(text)
         , host(std::move(first_host)) {
         cluster.running = true;
+        cluster.cib.ensure("status").children = {
+            {"lrm_rsc_op", {{"call-id", "7"}, {"operation", "migrate_from"}}, {}}};
         for (const char* id : {"mirror_red", "address_red", "target_red"}) {
             cluster.state.resources[id].running = {{"rz1-a", true}};
         }
@@ -73,8 +75,6 @@ private:
             host.clear();
         } else if (cib_mentions(cluster.cib, "cli-prefer-vm_rot")) {
             host = "rz1-a";
-            cluster.cib.ensure("status").children = {
-                {"lrm_rsc_op", {{"call-id", "7"}, {"operation", "migrate_from"}}, {}}};
         } else if (host.empty() && cib_mentions(cluster.cib, R"(value="Started")")) {
             host = "rz1-a";
         }
