@@ -19,7 +19,7 @@ public:
     using Words = deploy::Message;
     static constexpr std::size_t volume_bytes = 8192;
 
-    std::map<std::string, std::string> snapshots; ///< the tags of each, all on h2
+    std::map<std::string, std::string> snapshots; ///< the tags of each
     std::optional<site::Xml> guest;               ///< its live XML, on h1
     bool paused = false;
     int requests_until_failure = -1;
@@ -71,6 +71,7 @@ public:
 
 private:
     site::Xml new_disk_;
+    std::map<std::string, std::string> snapshot_nodes_;
 
     void write_configuration() {
         Words members;
@@ -141,13 +142,16 @@ private:
         if (argv[0] == "lvcreate") {
             const std::string path = "/dev/vg0/" + argv.at(5);
             snapshots[path] = join(argv, ",");
+            snapshot_nodes_[path] = node;
             copy(argv.back(), path);
         } else if (argv[0] == "lvchange") {
             snapshots.at(argv.back()) += "," + argv[2];
         } else if (argv[0] == "lvremove") {
             snapshots.erase(split(argv.back(), "\"").at(1));
         }
-        auto all = node == "h2" ? snapshots : decltype(snapshots)();
+        auto all = snapshots;
+        std::erase_if(all,
+                      [&](const auto& each) { return snapshot_nodes_.at(each.first) != node; });
         all.insert({{"/dev/vg0/v0", ""}, {"/dev/vg0/v1", ""}});
         for (const auto& [path, tags] : all) {
             listing += fmt::format(
