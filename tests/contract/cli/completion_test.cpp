@@ -60,7 +60,7 @@ TEST_F(Completion, offers_names_where_names_are_due) {
         {{"drain", "--wait", ""}, ""},
         {{"drain", "--wait", "60", "site", ""}, "rz1 rz2"},
         {{"render", "--fo"}, "--format --for"},
-        {{"lun", ""}, "add grow remove"},
+        {{"lun", ""}, "list add grow remove"},
         {{"lun", "remove", ""}, "red blue"},
         {{"volume", "add", "red/data", "--na"}, "--name-first"},
         {{"vm", "add", "new", "--li"}, "--like"},

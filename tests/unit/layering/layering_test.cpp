@@ -65,15 +65,15 @@ const std::map<std::string_view, Names> site_folders{
 const std::map<std::string_view, Names> site_headers{
     {"model",
      {"action_history", "backup_schedule", "cib_values", "corosync_text", "domain", "finding",
-      "hardware", "host_capabilities", "ids", "load", "marks", "state", "times", "topology",
-      "topology_field", "topology_fields", "utilization", "xml"}},
+      "hardware", "host_capabilities", "ids", "load", "manual_moves", "marks", "state", "times",
+      "topology", "topology_field", "topology_fields", "utilization", "xml"}},
     {"render", {"render"}},
     {"predict", {"capacity", "what_if"}},
     {"status", {"site_map", "vm_list"}},
-    {"check", {"assessment", "check", "domain_check", "self_fencing"}},
+    {"check", {"assessment", "check", "domain_check", "placement_rules", "self_fencing"}},
     {"change",
      {"addition", "change", "disk_move", "domain_edit", "drain", "go_live", "hardware_edit", "move",
-      "preserved", "resolve", "xml_patch"}},
+      "power", "preserved", "resolve", "xml_patch"}},
     {"importing", {"import"}},
 };
 
