@@ -100,6 +100,10 @@ protected:
     Json schema = Json::parse(config::topology_schema());
     Json example = Json::parse(twinsite::testing::example_text(), nullptr, true, true);
     std::size_t fields = 0;
+    std::map<std::string, std::vector<Json>> values_by_rule;
+    /// Many values render alike. The result of a merge or an import depends only on that.
+    std::set<std::string> merged;
+    std::set<std::string> imported_before;
     std::set<std::string> pairs; ///< in any CIB
     std::string files;           ///< of DRBD and Corosync, all of them
     /// One of them fits every string there is.
@@ -120,15 +124,23 @@ protected:
     }
 
     /// Values that RULE allows; which of them the rest of the file allows is tried.
-    std::vector<Json> values(const Json& unresolved) const {
+    const std::vector<Json>& values(const Json& unresolved) {
         const Json& rule = resolved(unresolved);
+        const auto [known, is_new] = values_by_rule.try_emplace(rule.dump());
+        if (is_new) {
+            known->second = make_values(rule);
+        }
+        return known->second;
+    }
+
+    std::vector<Json> make_values(const Json& rule) {
         if (rule.contains("enum")) {
             return {rule["enum"].rbegin(), rule["enum"].rend()};
         }
         std::vector<Json> all;
         for (const Json& one : rule.value("oneOf", Json::array())) {
-            for (Json& value : values(one)) {
-                all.push_back(std::move(value));
+            for (const Json& value : values(one)) {
+                all.push_back(value);
             }
         }
         const std::string type = rule.value("type", "");
@@ -149,7 +161,7 @@ protected:
             for (std::size_t nth = 0; nth < strings.size(); ++nth) {
                 Json object = Json::object();
                 for (const auto& [name, property] : properties.items()) {
-                    const auto some = values(property);
+                    const auto& some = values(property);
                     object[name] = some.at(nth % some.size());
                 }
                 all.push_back(object);
@@ -178,7 +190,10 @@ protected:
     }
 
     /// FROM, then TO applied to a cluster, is the cluster that only ever saw TO.
-    static void expect_no_trace(const Topology& from, const Topology& to) {
+    void expect_no_trace(const Topology& from, const Topology& to) {
+        if (!merged.insert(to_text(render_cib(from)) + to_text(render_cib(to))).second) {
+            return;
+        }
         const Xml fresh = fresh_cluster(render_cib(to));
         auto direct = merge_cib(fresh, render_cib(to));
         const auto before = merge_cib(fresh, render_cib(from));
@@ -213,6 +228,13 @@ protected:
     void expect_imported(const Topology& set) {
         const Xml cib = render_cib(set);
         const ImportSources sources = engine_files(set);
+        std::string input = to_text(cib) + sources.corosync.text;
+        for (const auto& file : sources.drbd) {
+            input += file.text;
+        }
+        if (!imported_before.insert(std::move(input)).second) {
+            return;
+        }
         const auto imported = import_cib(cib, sources);
         ASSERT_TRUE(imported) << imported.error().message;
         EXPECT_EQ(to_text(render_cib(imported->topology)), to_text(cib));
