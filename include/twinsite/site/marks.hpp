@@ -44,4 +44,7 @@ Xml mark_xml(const std::string& vm, const Values& values);
 /// vm-disk-busy, for every VM with a mark.
 std::vector<Finding> check_marks(const Topology& topology, const Xml& cib);
 
+/// A permanent node attribute: the systemd units that `twinsite shutdown` has disabled, or "none".
+inline constexpr const char* shutdown_attribute = "twinsite-shutdown";
+
 } // namespace twinsite::site

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <twinsite/base/result.hpp>
+#include <twinsite/site/marks.hpp>
 #include <twinsite/site/state.hpp>
 #include <twinsite/site/topology.hpp>
 #include <twinsite/site/xml.hpp>
@@ -12,10 +13,8 @@
 
 namespace twinsite::site {
 
-// Permanent node attributes. `twinsite startup` removes all three.
+// Permanent node attributes. `twinsite startup` removes them along with shutdown_attribute.
 
-/// The systemd units that the shutdown has disabled, or "none".
-inline constexpr const char* shutdown_attribute = "twinsite-shutdown";
 /// "shutdown" or "ups". A node that an administrator has drained does not have it.
 inline constexpr const char* drained_by_attribute = "twinsite-drained-by";
 inline constexpr const char* battery_attribute = "twinsite-on-battery";

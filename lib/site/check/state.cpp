@@ -5,7 +5,6 @@
 #include <twinsite/site/ids.hpp>
 #include <twinsite/site/marks.hpp>
 #include <twinsite/site/placement_rules.hpp>
-#include <twinsite/site/power.hpp>
 #include <twinsite/site/site_map.hpp>
 
 #include <fmt/chrono.h>

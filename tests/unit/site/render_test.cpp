@@ -227,7 +227,10 @@ TEST(RenderCib, keeps_its_own_vms_and_no_others_off_nodes_that_run_none) {
     Topology topology = example_topology();
     topology.nodes[2].compute = false; // rz2-a
     const Xml cib = render_cib(topology);
-    EXPECT_THAT(to_text(cib), Not(HasSubstr("rsc-pattern")));
+    for (const Xml& each : section(cib, "constraints").children) { // no pattern fits a foreign VM
+        EXPECT_THAT(std::string(each.get("rsc-pattern")),
+                    ::testing::AnyOf("", "^(vm_rot)$", "^(vm_rosa)$"));
+    }
     const Xml* ban = section(cib, "constraints").child_with_id("twinsite-no-vms-rz2-a");
     ASSERT_NE(ban, nullptr);
     EXPECT_EQ(ban->get("node"), "rz2-a");
