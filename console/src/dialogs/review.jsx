@@ -24,7 +24,10 @@ function PlanDetails({ plan: { steps = [], messages = [], warnings = [], preflig
                             {step.node && `${step.node}: `}{step.step}{" "}
                             {step.destructive && <State tone="bad" label="Destructive" />}
                             {step.state === "skipped" && <State tone="good" label="Already done" />}
-                            <small>{step.would.join("\n")}</small>
+                            {step.would.length > 0 &&
+                                <details open={step.destructive}>
+                                    <summary>Details</summary><pre tabIndex={0}>{step.would.join("\n")}</pre>
+                                </details>}
                         </li>
                     ))}
                 </ol>}

@@ -50,7 +50,9 @@ const VOLUME_COLUMNS = [
             : <small>{ROLES[role]}</small>) },
     { title: "Size", value: volume => volume.size_mib, cell: volume => size(volume.size_mib) },
     { title: "Allocated", value: volume => volume.allocated_mib,
-        cell: volume => <Usage label="Allocated space" used={volume.allocated_mib} total={volume.size_mib} /> },
+        // DRBD's metadata makes a full allocation larger than the volume.
+        cell: ({ allocated_mib: used, size_mib: total }) =>
+            (used && total && used >= total ? "Fully" : <Usage label="Allocated space" used={used} total={total} />) },
 ];
 
 /** @param {{status: Status}} props */

@@ -57,7 +57,7 @@ test("data are marked as stale when the cluster is unreachable or the command ha
     await ui.screenshot("stale");
     restore();
     await ui.sees("Healthy");
-    const feed = inRoot("pidof -s twinsite").trim();
+    const feed = inRoot("pgrep --oldest --exact twinsite").trim();
     inRoot('kill -STOP "$1"', [feed]);
     await ui.sees("has not responded");
     inRoot('kill -KILL "$1"', [feed]);
