@@ -6,7 +6,9 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <iomanip>
 #include <map>
+#include <sstream>
 
 namespace twinsite::testing {
 namespace {
@@ -49,8 +51,13 @@ TEST(Help, fits_a_terminal_and_hides_the_parser) {
 /// The format is judged last, so this error means that all else was accepted. Nothing is run.
 void expect_parsed(const std::string& example) {
     const bool status = example.starts_with(" status");
-    const auto run = run_twinsite(
-        split(status ? example + " --write page" : "--output html" + example, " \\\n"));
+    std::istringstream line(status ? example + " --write page" : "--output html" + example);
+    std::vector<std::string> words;
+    for (std::string word; line >> std::quoted(word);) {
+        words.push_back(word);
+    }
+    std::erase(words, "\\");
+    const auto run = run_twinsite(words);
     EXPECT_THAT(run.err, HasSubstr(status ? "--write: needs --output" : "html is for status only"))
         << example;
 }

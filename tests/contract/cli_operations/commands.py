@@ -126,7 +126,7 @@ HOST_ROWS = [
         proof=f"cmp {TOPOLOGY} /nodes/rz2-b/twinsite/topology.json"),
     Row("node add", " ".join(f"rz{n}-c like=rz{n}-b addr=10.77.1.{n}3 addr=10.77.2.{n}3 outlet=pdu-rz{n}:5" for n in (1, 2)),
         setup=NEW_NODES, proof="grep -q rz1-c /nodes/rz2-c/corosync/corosync.conf"),
-    Row("vm migrate", "nobody --to rz1-b", error="there is no VM"),
+    Row("vm migrate", "rot --to nobody", error="there is no host"),
     Row("vm stop", "rosa", proof="grep -q Stopped /cib.xml"),
     Row("vm start", "rosa", setup=SETTLE, proof="! grep Stopped /cib.xml"),
     Row("certificate renew", setup=TLS, proof="test -s /etc/pki/libvirt/servercert.pem"),
