@@ -142,6 +142,8 @@ const std::map<std::string, std::vector<std::string>>& bad_values() {
         {"autoset_utilization_cpu", no_boolean},
         {"autoset_utilization_memory", no_boolean},
         {"force_stop", no_boolean},
+        {"restart_on_failure", no_boolean},
+        {"restart_on_shutdown", no_boolean},
         {"shutdown_mode", {"kindly", "agent;acpi", "AGENT"}},
         {"shutdown_reserve", no_number},
         {"shutdown_timeout", no_number},
