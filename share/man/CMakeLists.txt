@@ -19,7 +19,7 @@ function(twinsite_manual page stylesheet)
     COMMAND ${XSLTPROC} --novalid --nonet --stringparam date ${date} --stringparam version ${PROJECT_VERSION} --output ${page}.made
             ${CMAKE_CURRENT_SOURCE_DIR}/${stylesheet} ${page}.xml
     COMMAND ${CMAKE_COMMAND} -E cat ${page}.made ${page} > ${manual}/${page}
-    DEPENDS ${CMAKE_CURRENT_BINARY_DIR}/${page} ${stylesheet} roff.xsl
+    DEPENDS ${CMAKE_CURRENT_BINARY_DIR}/${page} ${stylesheet} roff.xsl ${ARGV2}
     VERBATIM)
   set(pages ${pages} ${page} PARENT_SCOPE)
 endfunction()
