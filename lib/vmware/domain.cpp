@@ -178,6 +178,13 @@ Status adapt_domain(Xml& domain, const Machine& machine, const GuestDrivers& dri
         const std::size_t order = i == machine.boot_disk ? 1 : i + (i < machine.boot_disk ? 2 : 1);
         disks[i]->ensure("boot").set("order", std::to_string(order));
     }
+    std::size_t next_drive = disks.size(); // a disk may have taken the name of a CD drive
+    for (Xml& device : domain.ensure("devices").children) {
+        if (device.get("device") == "cdrom") {
+            adapt_disk(device, next_drive++,
+                       {.disk_bus = std::string(device.ensure("target").get("bus"))});
+        }
+    }
     for (std::size_t i = 0; i < cards.size(); ++i) {
         cards[i]->ensure("model").set("type", drivers.nic_model);
         if (!machine.nics[i].connected) {

@@ -60,7 +60,7 @@ TEST(VmImport, a_damaged_source_changes_nothing) {
         head -c 900 vm/guest.ovf >vm/short.ovf
         refuses 'not well-formed' vm/short.ovf
         printf damage | dd of=guest.ova bs=1K seek=500 conv=notrunc
-        refuses 'system.vmdk does not match its checksum' guest.ova --no-convert
+        refuses 'data 1.vmdk does not match its checksum' guest.ova --no-convert
         rm vm/guest.mf
         qemu-img create -f vmdk -b system.vmdk -F vmdk 'vm/data 1.vmdk'
         refuses 'refers to other files' vm/guest.ovf --no-convert
