@@ -73,9 +73,8 @@ private:
         vm.disabled = cib_mentions(cluster.cib, R"(name="target-role" value="Stopped")");
         if (vm.disabled) {
             host.clear();
-        } else if (cib_mentions(cluster.cib, "cli-prefer-vm_rot")) {
-            host = "rz1-a";
-        } else if (host.empty() && cib_mentions(cluster.cib, R"(value="Started")")) {
+        } else if (cib_mentions(cluster.cib, "cli-prefer-vm_rot") ||
+                   (host.empty() && cib_mentions(cluster.cib, R"(value="Started")"))) {
             host = "rz1-a";
         }
         if (!host.empty()) {
