@@ -10,8 +10,10 @@
 #include <crm/common/results.h>
 #include <crm/common/xml.h>
 #include <fmt/format.h>
+#include <grp.h>
 #include <libxml/parser.h>
 #include <libxml/tree.h>
+#include <unistd.h>
 
 #include <cerrno>
 #include <cstdlib>
@@ -117,6 +119,16 @@ Error from_pacemaker(int code, std::string_view what) {
         break;
     }
     return {kind, fmt::format("{}: {}", what, pcmk_strerror(code))};
+}
+
+/// Pacemaker admits root and the members of its group.
+bool lacks_cib_access() {
+    if (::geteuid() == 0 || std::getenv("CIB_file") != nullptr) {
+        return false;
+    }
+    const group* clients = ::getgrnam("haclient");
+    return clients != nullptr && ::getegid() != clients->gr_gid &&
+           ::group_member(clients->gr_gid) == 0;
 }
 
 bool same_version(const site::Xml& a, const site::Xml& b) {
@@ -237,8 +249,11 @@ Result<std::unique_ptr<Configuration>> open_configuration() {
     const int code = raw->cmds->signon(raw, "twinsite", cib_command);
     Session session(raw);
     if (code < 0) {
+        // libcib reports a rejected user as it does a daemon that is not running.
         return fail(from_pacemaker(
-            code, "cannot connect to the cluster on this node (is Pacemaker running?)"));
+            code, fmt::format("cannot connect to the cluster on this node ({})",
+                              lacks_cib_access() ? "permission denied: run twinsite as root"
+                                                 : "is Pacemaker running?")));
     }
     return std::make_unique<LiveConfiguration>(std::move(session));
 }

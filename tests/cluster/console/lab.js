@@ -64,7 +64,7 @@ async function refuseViewer(ui, browser) {
     assert.ok(await viewer.button("Power off").isDisabled());
     const stop = ["twinsite", "vm", "stop", VM, "--force", "--yes"];
     assert.equal(await viewer.spawn(stop, "require"), "access-denied");
-    assert.match(await viewer.spawn(stop), /cannot connect to the cluster/); // Pacemaker rejects the user
+    assert.match(await viewer.spawn(stop), /permission|root/i);
     await viewer.page.close();
     await ui.open("VMs", VM);
     await runningOn(ui);

@@ -240,6 +240,7 @@ test("a user without administrative access can only look", async () => {
     const task = ["/usr/libexec/cockpit-twinsite/task", "start", "Stop", "vm", "stop", "db", "--yes"];
     assert.equal(await ui.spawn(task, "require"), "access-denied");
     assert.match(await ui.spawn(task), /Permission denied/);
+    assert.match(await ui.spawn(["/usr/bin/twinsite", "vm", "stop", "db", "--yes"]), /permission denied: run twinsite as root/);
     assert.ok(isUnchanged());
 });
 
