@@ -136,6 +136,7 @@ def increment_after_migration_and_restart() -> None:
 
 
 def schedule_without_its_node() -> None:
+    sh("""cibadmin --delete --xml-text '<nvpair id="last-backup-rot"/>'""")  # of an earlier sequence
     schedule = {"to": "ssh://rz1-a/lab/own", "nodes": [lab.PEER, "rz1-a"]}
     lab.TOPOLOGY.write_text(json.dumps(lab.topology() | {"backup": schedule}, indent=2))
     sh(f"twinsite sync --yes; twinsite backup --scheduled | grep 'run on {lab.PEER}'")
