@@ -99,7 +99,9 @@ void reset_host_after(std::optional<Milliseconds> delay) {
 }
 
 void become_real_time() {
-    const sched_param priority{.sched_priority = 1};
+    // Corosync's own priority. It busy-waits while a membership is synchronized, and would starve a
+    // lower one on the same CPU until the node resets.
+    const sched_param priority{.sched_priority = ::sched_get_priority_max(SCHED_RR)};
     if (::sched_setscheduler(0, SCHED_RR, &priority) != 0) {
         log::warning("{}", error_from_errno(errno, "cannot use real-time priority").message);
     }

@@ -95,6 +95,13 @@ EventResult random_flaps(Stage& stage) {
     return story.end();
 }
 
+/// As Corosync does when the link fails again before a new membership is synchronized.
+EventResult real_time_busy_wait(Stage& stage) {
+    Story story(stage);
+    story.run("rz2-b", "chrt --rr 99 bash -c 'while ((SECONDS < 12)); do :; done'");
+    return story.end();
+}
+
 EventResult one_way(Stage& stage) {
     Story story(stage);
     for (const std::string& node : rz1) {
@@ -242,6 +249,8 @@ INSTANTIATE_TEST_SUITE_P(
               corosync_alone_is_cut},
         Event{"flaps", "the link fails five times, for 1 to 9 s", flaps},
         Event{"random_flaps", "the link fails twenty times, for random periods", random_flaps},
+        Event{"busy_wait", "a process with Corosync's priority occupies a node's only CPU",
+              real_time_busy_wait},
         Event{"one_way", "one site hears nothing of the other, which still hears it", one_way},
         Event{"stop_fails", "a VM cannot be stopped on a living host", stop_fails},
         Event{"diagonal", "two parts with one host of each site", diagonal},
