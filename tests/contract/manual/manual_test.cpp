@@ -125,7 +125,7 @@ void add_places(const nlohmann::json& schema, const std::string& place,
     } else if (const auto named = below("additionalProperties"); !named.is_null()) {
         std::string name = place.substr(place.rfind('/'), place.size() - place.rfind('/') - 1);
         std::transform(name.begin(), name.end(), name.begin(), ::toupper);
-        add_places(named, place + name, places);
+        add_places(named, place + (place == "/anti_affinity" ? "/RULE" : name), places);
     } else if (const auto items = below("items"); items.contains("properties")) {
         add_places(items, place + "/N", places);
     } else if (schema.contains("oneOf")) {
