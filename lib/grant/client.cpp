@@ -54,6 +54,10 @@ std::string reader_name(std::string_view key, std::string_view iqn) {
                        keyed_digest(key, fmt::format("reader {}", iqn)));
 }
 
+std::string joined_name(std::string_view issued, std::string_view node) {
+    return fmt::format("{}:{:.12}", issued, keyed_digest("node", node));
+}
+
 std::string with_recovery_hint(std::string_view problem) {
     return fmt::format("{}: run \"twinsite grant recover\"", problem);
 }

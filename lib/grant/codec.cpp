@@ -22,8 +22,8 @@ using Json = nlohmann::json;
 
 // In the order of the enumerations.
 constexpr std::array<std::string_view, 3> access_words{"exclusive", "shared", "read"};
-constexpr std::array<std::string_view, 8> verb_words{"list",  "verify", "acquire", "extend",
-                                                     "adopt", "revoke", "reset",   "format"};
+constexpr std::array<std::string_view, 9> verb_words{
+    "list", "verify", "acquire", "extend", "adopt", "revoke", "reset", "format", "join"};
 constexpr std::array<std::string_view, 9> error_words{
     "invalid_config", "not_installed", "permission", "not_found", "unreachable",
     "timeout",        "conflict",      "protocol",   "internal"};

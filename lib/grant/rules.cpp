@@ -38,13 +38,18 @@ Status check_claim(const Claim& claim, const Policy& policy) {
     return {};
 }
 
-Status check_adoption(const Record& record, const Grant& wanted, const Policy& policy) {
-    const std::string& name = wanted.initiator;
+Status check_chosen_name(const std::string& name) {
     if (name.empty() || name.size() > longest_initiator || name.front() == '.' ||
         std::ranges::any_of(name, [](char c) { return c <= ' ' || c > '~' || c == '/'; })) {
         return fail(ErrorKind::protocol,
                     fmt::format("\"{}\" is not an initiator name", printable(name)));
     }
+    return {};
+}
+
+Status check_adoption(const Record& record, const Grant& wanted, const Policy& policy) {
+    const std::string& name = wanted.initiator;
+    TRY(check_chosen_name(name));
     for (const Grant& held : record.grants) {
         const bool own = held.owner == wanted.owner;
         if (!own && held.initiator == name) {
@@ -60,18 +65,34 @@ Status check_adoption(const Record& record, const Grant& wanted, const Policy& p
     return {};
 }
 
+/// The claim of the grant that the name of JOINING is derived from.
+Result<Claim> joined_claim(const Record& record, const Grant& joining) {
+    Grant issued = joining;
+    issued.initiator = joining.initiator.substr(0, joining.initiator.rfind(':'));
+    for (const Grant& held : record.grants) {
+        if (held.owner == issued.owner && same_login(held, issued)) {
+            return held.claim;
+        }
+    }
+    return fail(ErrorKind::conflict,
+                fmt::format("this instance has no grant for LUN {}", joining.claim.lun));
+}
+
 Result<std::vector<Grant>> additions_of(const Record& record, const Request& request,
                                         const Policy& policy, std::string_view salt) {
     std::vector<Grant> added;
     for (const Grant& asked : request.grants) {
         TRY(check_claim(asked.claim, policy));
         Grant made{request.owner, asked.claim, to_lower(asked.initiator), record.generation + 1};
-        if (request.verb != Verb::adopt) {
+        if (request.verb != Verb::adopt && request.verb != Verb::join) {
             made.initiator = issued_name(request.owner, salt, added.size());
         } else if (std::ranges::any_of(record.grants, [&](const Grant& held) {
                        return held.owner == made.owner && same_login(held, made);
                    })) {
             continue;
+        } else if (request.verb == Verb::join) {
+            TRY(check_chosen_name(made.initiator));
+            made.claim = TRY(joined_claim(record, made));
         } else {
             TRY(check_adoption(record, made, policy));
         }
@@ -81,6 +102,9 @@ Result<std::vector<Grant>> additions_of(const Record& record, const Request& req
 }
 
 bool is_displaced(const Grant& held, const Request& request, const std::vector<Grant>& added) {
+    if (request.verb == Verb::join) {
+        return false;
+    }
     if (request.verb == Verb::revoke) {
         return std::ranges::any_of(
             request.grants, [&](const Grant& asked) { return asked.claim.lun == held.claim.lun; });

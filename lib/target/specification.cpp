@@ -94,6 +94,22 @@ Result<Lun> parse_lun(const std::string& word) {
     return Lun{.number = static_cast<std::uint64_t>(*number), .path = std::move(path)};
 }
 
+Result<Client> parse_client(const std::string& word) {
+    const auto fields = split(word, ",");
+    if (fields.size() != 4 || !fields[3].starts_with('/') || split(fields[1], "+").empty()) {
+        return fail(bad(fmt::format("\"{}\" is not followed by ,LUN[+LUN],USER,/PASSWORD_FILE",
+                                    printable(word.substr(0, word.find(','))))));
+    }
+    TRY(check_initiator_name(fields[0]));
+    TRY(check_user(fields[2]));
+    Client client{to_lower(fields[0]), {}, {fields[2], ""}, fields[3]};
+    for (const std::string& lun : split(fields[1], "+")) {
+        const auto number = TRY(parse_integer(lun, 0, static_cast<std::int64_t>(highest_lun)));
+        client.luns.push_back(static_cast<std::uint64_t>(number));
+    }
+    return client;
+}
+
 constexpr std::size_t longest_serial = 36;  // what tgt keeps; LIO would take 254
 constexpr std::size_t longest_vendor = 8;   // SPC-4, standard INQUIRY data
 constexpr std::size_t longest_product = 16; // SPC-4, standard INQUIRY data
@@ -194,6 +210,44 @@ Result<std::vector<Portal>> parse_portals(std::string_view text) {
         return fail(bad("no portal is given"));
     }
     return portals;
+}
+
+Result<std::vector<AluaNode>> parse_alua_portals(std::string_view text) {
+    std::vector<AluaNode> nodes;
+    std::string all;
+    for (const std::string& word : split(text)) {
+        const auto equals = word.find('=');
+        if (equals == 0 || equals == std::string::npos) {
+            return fail(bad(fmt::format("\"{}\" is not NODE=PORTAL[,PORTAL]", printable(word))));
+        }
+        const std::string list = join(split(word.substr(equals + 1), ","), " ");
+        auto portals = TRY(parse_portals(list));
+        nodes.push_back({word.substr(0, equals), std::move(portals)});
+        all += list + " ";
+    }
+    if (nodes.size() != 2 || to_lower(nodes[0].name) == to_lower(nodes[1].name)) {
+        return fail(bad("exactly two different nodes are required"));
+    }
+    const auto distinct = TRY(parse_portals(all));
+    for (const Portal& portal : distinct) {
+        if (portal.address == "0.0.0.0" || portal.address == "::") {
+            return fail(bad(fmt::format("portal {} is a wildcard address", portal.text())));
+        }
+    }
+    std::ranges::sort(nodes, {}, &AluaNode::name);
+    return nodes;
+}
+
+Result<std::vector<Client>> parse_clients(std::string_view text) {
+    std::vector<Client> clients;
+    for (const std::string& word : split(text)) {
+        auto client = TRY(parse_client(word));
+        if (std::ranges::count(clients, client.name, &Client::name) > 0) {
+            return fail(bad(fmt::format("{} is given twice", client.name)));
+        }
+        clients.push_back(std::move(client));
+    }
+    return clients;
 }
 
 Result<std::vector<Initiator>> parse_initiators(std::string_view text) {

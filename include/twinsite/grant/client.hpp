@@ -15,6 +15,8 @@ struct Endpoint {
     std::string host{}; ///< a portal address, IPv6 without brackets
     std::string iqn{};
     std::uint16_t port = default_port;
+    /// The other portal addresses of an ALUA target, on both nodes. With them, all must be numeric.
+    std::vector<std::string> other_hosts{};
 
     friend bool operator==(const Endpoint&, const Endpoint&) = default;
 };
@@ -28,6 +30,7 @@ enum class Verb {
     revoke,  ///< every grant on the claimed LUNs
     reset,   ///< replace a damaged record with an empty one
     format,  ///< the same, even if the volume holds unknown data
+    join,    ///< admit each joined_name() for as long as the grant that it is derived from
 };
 
 struct Request {
@@ -40,6 +43,7 @@ struct Reply {
     bool enforced = true;
     std::string damage{};        ///< why the record is unusable; "" if it is intact
     std::vector<Grant> grants{}; ///< after acquire and extend: one per claim, in order
+    std::string host{};          ///< the address that answered
 };
 
 class Client {
@@ -79,6 +83,10 @@ std::string with_recovery_hint(std::string_view problem);
 
 /// Error permission.
 Result<std::string> read_key(const std::string& file);
+
+/// The name under which NODE's kernel initiator uses the grant ISSUED after a live migration. Two
+/// hosts cannot share a name: if their session IDs were equal, each login would end the other.
+std::string joined_name(std::string_view issued, std::string_view node);
 
 /// The initiator name that may read every volume of the target IQN, and write none.
 std::string reader_name(std::string_view key, std::string_view iqn);

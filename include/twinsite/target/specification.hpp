@@ -44,6 +44,9 @@ struct Lun {
     std::string path; ///< a block device or a regular file
     Identity identity{};
     bool read_only = false;
+    bool thin = false; ///< even if PATH does not show it
+    /// LIO only. If set, reservations are persistent, and the LUN starts with these APTPL records.
+    std::optional<std::vector<std::string>> registrations{};
 };
 
 /// One initiator of the access list; empty credentials: the target's apply.
@@ -58,6 +61,29 @@ enum class Permission { read, write };
 using Permissions = std::map<std::uint64_t, Permission>;
 /// By initiator name, in lower case.
 using AccessList = std::map<std::string, Permissions>;
+
+/// An initiator outside the cluster's control, with its own LUNs and mandatory CHAP.
+struct Client {
+    std::string name{}; ///< in lower case
+    std::vector<std::uint64_t> luns{};
+    Credentials incoming{}; ///< without a password, the client cannot log in
+    std::string password_file{};
+};
+
+/// One of the two nodes that present an ALUA target.
+struct AluaNode {
+    std::string name{};
+    std::vector<Portal> portals{};
+};
+
+/// Both nodes describe the portal groups and target port groups 1 and 2, and enable only their own.
+struct Alua {
+    unsigned local = 1;
+    unsigned id = 0; ///< unique among the targets of a node
+    std::vector<Portal> peer_portals{};
+};
+
+inline constexpr unsigned highest_alua_id = 16383;
 
 struct Specification {
     std::string iqn;
@@ -76,6 +102,8 @@ struct Specification {
     /// credentials. Afterwards they belong to enforce_access(), and the engine does not observe
     /// them.
     std::optional<AccessList> access{};
+    std::vector<Client> clients{}; ///< the credentials of those ACLs in ACCESS
+    std::optional<Alua> alua{};    ///< LIO only; LUNs are created in the standby state
 
     [[nodiscard]] bool open_to_all() const { return initiators.empty() && !access; }
 };
@@ -94,6 +122,12 @@ Result<std::vector<Lun>> parse_luns(std::string_view text);
 
 /// "192.0.2.1:3260 [2001:db8::1]:3260"; without a port 3260. Host names are refused: they change.
 Result<std::vector<Portal>> parse_portals(std::string_view text);
+
+/// "NODE=PORTAL,PORTAL NODE=PORTAL": exactly two nodes. The result is sorted by name.
+Result<std::vector<AluaNode>> parse_alua_portals(std::string_view text);
+
+/// "INITIATOR,LUN+LUN,USER,PASSWORD_FILE ...". The files are not read.
+Result<std::vector<Client>> parse_clients(std::string_view text);
 
 /// Names separated by blanks.
 Result<std::vector<Initiator>> parse_initiators(std::string_view text);
