@@ -1,10 +1,15 @@
 """A topology's addresses on the lab's two wires: storage has one, all other networks share the other."""
 
-from .layout import NETWORKS
+from .layout import FABRICS, NETWORKS, Layout, Node, fabrics
 
 
 def subnet(address):
     return address.rpartition(".")[0]
+
+
+def on_fabric(layout: Layout, node: Node, fabric: str) -> str:
+    """Each fabric has one subnet per site."""
+    return f"10.{78 + FABRICS.index(fabric)}.{1 + layout.sites.index(node.site)}.{11 + node.number}"
 
 
 def storage_wire(layout):
@@ -14,6 +19,8 @@ def storage_wire(layout):
 
 def own(layout, node):
     """Wire and address, by what the address is for."""
+    if node.name not in layout.nodes:
+        return {0: ("cluster", node.cluster), "storage": ("storage", node.storage)}
     said = layout.topology["nodes"][node.name]["addresses"]
     uses = {**dict(enumerate(said["cluster"])), "storage": node.storage or node.cluster}
     return {use: (storage_wire(layout) if address == node.storage else "cluster", address) for use, address in uses.items()}
@@ -42,4 +49,7 @@ def commands(layout, node, witness):
     for peer, use in peers(layout, node, witness).items():
         if {each for each in mine.values() if subnet(each[1]) == subnet(peer)} != {mine[use]}:
             lines.append(f"route add {peer} dev {mine[use][0]}0 src {mine[use][1]}")
+    for fabric in fabrics():
+        address = on_fabric(layout, node, fabric)
+        lines += [f"address add {address}/24 dev {fabric}0", f"route add {subnet(subnet(address))}.0.0/16 dev {fabric}0"]
     return "".join(line + "\n" for line in lines)

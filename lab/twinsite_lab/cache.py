@@ -5,6 +5,7 @@ import sys
 import time
 from collections.abc import Iterator
 from contextlib import contextmanager
+from pathlib import Path
 from typing import TextIO
 
 from .layout import CACHE, LabError
@@ -36,3 +37,14 @@ def locked(name: str) -> Iterator[None]:
                 raise LabError(f"timed out after {TIMEOUT:.0f} s waiting for the lock {file.name}")
             time.sleep(0.2)
         yield
+
+
+def link(name: str, entry: Path) -> None:
+    """Points the symbolic link NAME at ENTRY. It is replaced atomically, because running tests follow it."""
+    path = CACHE / name
+    if not path.is_symlink() or path.readlink().name != entry.name:
+        with locked(name):
+            new = path.with_suffix(".part")
+            new.unlink(missing_ok=True)
+            new.symlink_to(entry.name)
+            new.replace(path)

@@ -14,7 +14,8 @@ from xml.etree import ElementTree
 
 from . import bmc, files, instances, keeper, machine, network, pdu, power, programs, remote, root, used_disk, witness
 from . import node as nodes
-from .layout import CACHE, COMMAND, INSTALLED, NETWORKS, NODE_MIB, SOURCE, STATE, STOCK, LabError, Layout, current
+from .features import scenario as features
+from .layout import CACHE, COMMAND, FULL, INSTALLED, NETWORKS, NODE_MIB, SOURCE, STATE, STOCK, LabError, Layout, current, fabrics
 from .life_cycle import scenario as life_cycle
 from .quick_start import image, scenario
 from .quick_start.recovery import Recovery
@@ -96,7 +97,7 @@ def up(arguments):
     arguments.empty |= arguments.systemd
     twinsite = programs.program(arguments.build, "twinsite")
     suite = arguments.suite or root.machine_suite()
-    nodes.prepare(suite)
+    nodes.prepare(suite, arguments.full)
     down(quiet=True)
     layout = Layout(arguments.topology)
     STATE.mkdir(parents=True, mode=0o700)
@@ -107,6 +108,8 @@ def up(arguments):
     lay_out_topology(arguments)
     if arguments.stock:
         STOCK.touch()
+    if arguments.full:
+        FULL.touch()
     if arguments.node_mib:
         NODE_MIB.write_text(f"{arguments.node_mib}\n")
     layout = current()
@@ -121,7 +124,7 @@ def up(arguments):
                 used_disk.soil(STATE / "disks" / f"{node.name}-{name}.img")
     files.lay_out_etc(layout, twinsite, arguments.empty, real)
     files.lay_out_nodes(layout)
-    for node in layout.nodes.values():
+    for node in layout.machines.values():
         files.make_own_disk(node)
         files.write(nodes.suite_file(node), suite + "\n")
         if arguments.systemd:
@@ -281,9 +284,10 @@ def cut_or_join(arguments):
             witness.set_wire(site, join)
         say(f"the witness is {'connected to' if join else 'disconnected from'} {arguments.network or 'both sites'}")
         return
-    if arguments.network not in (None, *NETWORKS):
-        raise LabError(f"there is no network {arguments.network}: {', '.join(NETWORKS)}")
-    networks = [arguments.network] if arguments.network else NETWORKS
+    known = NETWORKS + fabrics()
+    networks = arguments.network.split("/") if arguments.network else known
+    if not set(networks) <= set(known):
+        raise LabError(f"there is no network {arguments.network}: {', '.join(known)}")
     if arguments.node in (None, "sites"):
         network.set_intersite(join, networks)
         say(f"the inter-site link is {'up' if join else 'down'} ({', '.join(networks)})")
@@ -309,7 +313,7 @@ def switch_power(arguments):
 def upgrade(arguments):
     """What `apt full-upgrade` and a reboot do: /etc and /var stay. The node should have left the cluster before."""
     node = current().node(arguments.node)
-    nodes.prepare(arguments.suite)
+    nodes.prepare(arguments.suite, FULL.exists())
     programs.install(arguments.build, arguments.suite, arguments.packages)
     remote.call(node, "sync")
     nodes.kill(node)
@@ -410,6 +414,7 @@ def parser():
                          help="like --empty, but they boot with systemd and run what Debian's packages enable")
     command.add_argument("--stock", action="store_true",
                          help="like --systemd, with Debian's libvirt settings, a bridge and no topology, for `twinsite init`")
+    command.add_argument("--full", action="store_true", help="the nodes also have multipath-tools, the NFS server, OVMF and swtpm")
     command.add_argument("--owner", type=int, default=0, help="end the lab when this process ends")
     command.add_argument("--for", dest="seconds", type=int, default=4 * 3600, help="end the lab after this many seconds")
     command.add_argument("--settle", type=int, help="seconds to wait for the resources: 30 for each LUN or node, 180 at least")
@@ -424,6 +429,9 @@ def parser():
         command = add("life-cycle", lambda a: life_cycle.run(a, run_command), "take a Debian guest through its life cycle")
         add_programs(command)
         life_cycle.add_options(command)
+        command = add("features", lambda a: features.run(a, run_command), "test multipath, datastores, TPMs and reservations")
+        add_programs(command)
+        features.add_options(command)
     add("instances", lambda arguments: instances.require_single(current()), "fail if a guest has more than one qemu process")
     command = add("check", check, "whether a lab can come up here")
     command.add_argument("--memory-mib", type=int, default=LAB_MIB)
@@ -438,7 +446,7 @@ def parser():
     for name, help in (("cut", "fail the inter-site link or a node's links"), ("join", "restore a link")):
         command = add(name, cut_or_join, help)
         command.add_argument("node", nargs="?", help="a node, or witness (default: the inter-site link)")
-        command.add_argument("network", nargs="?", help="cluster or storage; for the witness, a site")
+        command.add_argument("network", nargs="?", help="cluster, storage, fabric-a or fabric-b (several with /); for the witness, a site")
     command = add("power", switch_power, "change a node's power state; hang or resume a PDU")
     command.add_argument("node", help="nodes (with commas), a site, all, or a PDU")
     command.add_argument("action", choices=("off", "on", "reset", "hang", "resume"))
@@ -455,7 +463,8 @@ def parser():
     if INSTALLED:
         add("demo", None, "run the demonstration (demo --help)")
         add("campaign", None, "inject random faults (campaign --help)")
-    command = add("root", lambda arguments: nodes.prepare(arguments.suite), "build the nodes' root filesystem")
+    command = add("root", lambda a: nodes.prepare(a.suite, a.full), "build the nodes' root filesystem")
+    command.add_argument("--full", action="store_true", help="also the one with the optional packages, which tests use")
     command.add_argument("--suite", default=os.environ.get("TWINSITE_SUITE"))
     command = add("keep", lambda a: keeper.keep(a.owner, a.seconds, revive, down), "(internal) end the lab when it is time")
     command.add_argument("--owner", type=int, default=0)

@@ -158,7 +158,7 @@ def lay_out_etc(layout, twinsite, empty, real=None):
 
 
 def lay_out_nodes(layout):
-    for node in layout.nodes.values():
+    for node in layout.machines.values():
         identity = uuid.uuid5(NAMES, "host-" + node.name)
         values = {
             "STATE": STATE, "MANAGEMENT": node.management, "REMOTE": "yes" if node.remote else "",

@@ -21,9 +21,11 @@ SNMP = 161
 NODE_MIB = STATE / "node-mib"  # there when the topology's memory is only for placing VMs
 NETWORKS = ("cluster", "storage")  # those that faults touch
 ALL_NETWORKS = ("management", *NETWORKS, "guests")
+FABRICS = ("fabric-a", "fabric-b")  # for multipath LUNs; only if FULL exists
 CLIENT_ADDRESS = "192.0.2.1"  # the lab's side of the guests' network
 GUEST_ADDRESS = "192.0.2.10"  # of the Debian guest
 STOCK = STATE / "stock"  # exists if the nodes keep Debian's settings and have no twinsite configuration
+FULL = STATE / "full"  # exists if the nodes have the packages of the optional features
 POOL_DISK = "pool"
 OWN_DISK = 15  # the last of the sixteen disks that user-mode Linux has; the LUNs' come from 0 on
 
@@ -31,6 +33,10 @@ OWN_DISK = 15  # the last of the sixteen disks that user-mode Linux has; the LUN
 def device_of(index):
     """A node's disk for a LUN. Those beyond the kernel's own are loop devices (lab/node/services)."""
     return f"/dev/ubd{chr(ord('a') + index)}" if index < OWN_DISK else f"/dev/loop{index}"
+
+
+def fabrics() -> tuple[str, ...]:
+    return FABRICS if FULL.exists() else ()
 
 
 class LabError(Exception):
@@ -53,7 +59,7 @@ class Node:
 
     def mac(self, network):
         number = zlib.crc32(self.name.encode()) & 0xFFFF
-        return f"02:77:{number >> 8:02x}:{number & 255:02x}:00:{ALL_NETWORKS.index(network):02x}"
+        return f"02:77:{number >> 8:02x}:{number & 255:02x}:00:{(ALL_NETWORKS + FABRICS).index(network):02x}"
 
 
 @dataclass
@@ -104,6 +110,10 @@ class Layout:
                 remote=spec.get("remote", False),
                 outlets=[(supply["pdu"], supply["outlet"]) for supply in spec.get("power", []) if "pdu" in supply],
             )
+        self.machines = dict(self.nodes)
+        if FULL.exists() and STOCK.exists():  # a host outside the cluster, which is off until a scenario needs it
+            self.machines["server"] = Node("server", len(self.nodes), self.sites[0], "10.77.1.50", "10.77.2.50",
+                                           f"{MANAGEMENT}.{11 + len(self.nodes)}", 512)
         self.members = {name: node for name, node in self.nodes.items() if not node.remote}
         self.is_crowded = len(self.members) > 4 * os.cpu_count()
         self.pdus = {
@@ -130,7 +140,7 @@ class Layout:
 
     def node(self, name):
         try:
-            return self.nodes[name]
+            return self.machines[name]
         except KeyError:
             raise LabError(f"there is no node {name}: {', '.join(self.nodes)}") from None
 

@@ -7,7 +7,7 @@ import socket
 import subprocess
 import time
 
-from .layout import ALL_NETWORKS, CLIENT_ADDRESS, GUEST_ADDRESS, MACHINE_ADDRESS, NETWORKS, STATE, LabError
+from .layout import ALL_NETWORKS, CLIENT_ADDRESS, GUEST_ADDRESS, MACHINE_ADDRESS, NETWORKS, STATE, LabError, fabrics
 
 FOLDER = STATE / "wires"
 SSH = 22
@@ -39,8 +39,8 @@ def plan(layout, stations):
     first, *_ = layout.sites
     ports = [
         {"name": port_name(node.name, network), "network": network, "sites": [node.site], "mac": node.mac(network)}
-        for node in layout.nodes.values()
-        for network in ALL_NETWORKS
+        for node in layout.machines.values()
+        for network in ALL_NETWORKS + fabrics()
     ]
     for number, (pdu, port) in enumerate(zip(layout.pdus.values(), free_ports(len(layout.pdus), socket.SOCK_DGRAM))):
         device = {"address": pdu.address, "port": pdu.port, "loopback_port": port}
@@ -48,8 +48,8 @@ def plan(layout, stations):
                       "device": device})  # fmt: skip
     for name, (mac, sites) in stations.items():
         ports.append({"name": port_name(name, "cluster"), "network": "cluster", "sites": sites, "mac": mac})
-    database, *logins = free_ports(1 + len(layout.nodes), socket.SOCK_STREAM)
-    forward = [{"loopback_port": port, "node": node.management, "port": SSH} for node, port in zip(layout.nodes.values(), logins)]
+    database, *logins = free_ports(1 + len(layout.machines), socket.SOCK_STREAM)
+    forward = [{"loopback_port": port, "node": node.management, "port": SSH} for node, port in zip(layout.machines.values(), logins)]
     ports.append(gateway_port("gateway", "management", [first], MACHINE_ADDRESS, forward))
     forward = [{"loopback_port": database, "node": GUEST_ADDRESS, "port": POSTGRESQL}]
     ports.append(gateway_port("clients", "guests", layout.sites, CLIENT_ADDRESS, forward))
@@ -99,15 +99,15 @@ def command(text):
         raise LabError(f"the wires refuse: {answer}")
 
 
-def set_intersite(up, networks=NETWORKS):
+def set_intersite(up, networks=()):
     """The excavator, and the repair crew."""
-    for network in networks:
+    for network in networks or NETWORKS + fabrics():
         command(f"{'join' if up else 'cut'} sites {network}")
 
 
-def set_node_link(node, up, networks=NETWORKS):
+def set_node_link(node, up, networks=()):
     """Takes the node's cable out of the switch, or puts it back."""
-    for network in networks:
+    for network in networks or NETWORKS + fabrics():
         command(f"{'join' if up else 'cut'} {port_name(node.name, network)}")
 
 

@@ -8,8 +8,8 @@ import subprocess
 import time
 from pathlib import Path
 
-from . import kernel, network, root
-from .layout import ALL_NETWORKS, CACHE, OWN_DISK, SOURCE, STATE, LabError
+from . import full_root, kernel, network, root
+from .layout import ALL_NETWORKS, CACHE, FULL, OWN_DISK, SOURCE, STATE, LabError, fabrics
 
 
 def own_disk(node):
@@ -60,22 +60,23 @@ def command_line(node):
     if own_disk(node).exists():
         disks += [f"ubd{OWN_DISK}={own_disk(node)}", f"lab_disk=/dev/ubd{chr(ord('a') + OWN_DISK)}"]
     wires = [
-        f"vec{index}:{network.wire(node.name, name, node.mac(name))}" for index, name in enumerate(ALL_NETWORKS)
+        f"vec{index}:{network.wire(node.name, name, node.mac(name))}" for index, name in enumerate(ALL_NETWORKS + fabrics())
     ]
     own = kernel.ensure()
     suite = suite_of(node)
+    key = (full_root if FULL.exists() else root).key(suite)
     return [
         *own.command(node.number), f"umid=twinsite-{node.name}", f"uml_dir={STATE}/uml",
-        f"mem={node.memory_mib}M", "rootfstype=hostfs", f"rootflags={CACHE}/root-{root.key(suite)}", "ro",
+        f"mem={node.memory_mib}M", "rootfstype=hostfs", f"rootflags={CACHE}/root-{key}", "ro",
         "init=/sbin/lab-init", f"lab_source={SOURCE}/node", f"lab_state={STATE}", f"lab_node={node.name}", f"lab_suite={suite}",
-        f"lab_modules={own.modules}", f"lab_cache={capabilities_cache(suite)}", "con=null", "con0=null,fd:1", "con1=null", "ssl=null", "quiet", "panic=-1", "noreboot", "selinux=0",
+        f"lab_modules={own.modules}", f"lab_cache={capabilities_cache(key)}", "con=null", "con0=null,fd:1", "con1=null", "ssl=null", "quiet", "panic=-1", "noreboot", "selinux=0",
         *disks, *wires,
     ]  # fmt: skip
 
 
-def capabilities_cache(suite):
+def capabilities_cache(root_key):
     """What libvirt found out about its emulators: ten seconds of probing, the same in every node of this root."""
-    folder = CACHE / f"qemu-capabilities-{root.key(suite)}"
+    folder = CACHE / f"qemu-capabilities-{root_key}"
     folder.mkdir(parents=True, exist_ok=True)
     return folder
 
@@ -165,7 +166,7 @@ def freeze(node, hung):
     os.kill(pid, signal.SIGSTOP if hung else signal.SIGCONT)
 
 
-def prepare(suite=None):
+def prepare(suite=None, full=False):
     kernel.ensure()
     root.ensure()  # disks are made, and the witness runs, with this machine's
-    root.ensure(suite)
+    (full_root if full else root).ensure(suite)

@@ -1,13 +1,12 @@
 """The nodes' root filesystems: a Debian of this machine's suite, or of another, built once, then cached."""
 
 import hashlib
-import os
 import shutil
 import subprocess
 import sys
 from pathlib import Path
 
-from .cache import locked
+from .cache import link, locked
 from .layout import CACHE, LabError
 from .mirror import apt_options, mirror
 
@@ -82,13 +81,8 @@ def ensure(suite=None):
         with locked(root.name):
             if not root.exists():
                 build(root, suite)
-    link = CACHE / "root"
-    if suite == machine_suite() and (not link.is_symlink() or os.readlink(link) != root.name):
-        with locked(link.name):  # replaced atomically: running tests follow it
-            new = link.with_suffix(".part")
-            new.unlink(missing_ok=True)
-            new.symlink_to(root.name)
-            new.replace(link)
+    if suite == machine_suite():
+        link("root", root)
     return root
 
 

@@ -10,6 +10,7 @@ from contextlib import redirect_stdout
 from pathlib import Path
 
 from . import root
+from .full_root import copy_with_packages
 from .layout import GUEST_ADDRESS, SOURCE
 from .process import run
 from .quick_start import image
@@ -20,21 +21,6 @@ CONVERTER_PACKAGES = ["virt-v2v", "nbdkit", "libnbd-bin", "ovmf"]
 GUEST_PACKAGES = ["linux-image-cloud-amd64", "initramfs-tools", "grub2-common", "grub-efi-amd64-bin", "mtools"]
 PREPARE = SOURCE / "guest" / "prepare-for-vmware"
 FILE_SYSTEM_UUID = "7d0c6f52-3b1e-4a55-9c47-2f8e5a1b6d90"
-
-
-def copy_with_packages(tree: Path, copy: Path, packages: list[str]) -> None:
-    run("cp", "-a", "--no-target-directory", tree, copy, timeout=1800)
-    for name in ("hosts", "resolv.conf"):
-        shutil.copyfile(Path("/etc") / name, copy / "etc" / name)
-    policy = copy / "usr/sbin/policy-rc.d"  # start no services
-    policy.write_text("#!/bin/sh\nexit 101\n")
-    policy.chmod(0o755)
-    apt = ["unshare", "--mount", "--pid", "--fork", "--kill-child", f"--root={copy}", "--mount-proc",
-           "env", "DEBIAN_FRONTEND=noninteractive", "INITRD=No", "apt-get", "-qq", "-o", "Acquire::Languages=none"]  # fmt: skip
-    run(*apt, "update", timeout=1800)
-    run(*apt, "install", "--no-install-recommends", "-o", "Dpkg::Options::=--force-unsafe-io", *packages, timeout=3600)
-    run(*apt, "clean")
-    shutil.rmtree(copy / "var/lib/apt/lists")
 
 
 def build_converter(guest_tree: Path, directory: Path) -> None:

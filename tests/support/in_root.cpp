@@ -14,7 +14,7 @@ namespace twinsite::testing {
 
 std::filesystem::path cached_root() {
     const char* named = std::getenv("TWINSITE_ROOT");
-    return named != nullptr && *named != '\0' ? named : "/var/cache/twinsite/root";
+    return named != nullptr && *named != '\0' ? named : "/var/cache/twinsite/root-full";
 }
 
 /// capabilities(7), proc(5)

@@ -14,7 +14,7 @@
 
 namespace twinsite::testing {
 
-/// TWINSITE_ROOT, default /var/cache/twinsite/root.
+/// TWINSITE_ROOT, default /var/cache/twinsite/root-full.
 std::filesystem::path cached_root();
 
 /// Why the root cannot be entered here; nothing when it can. Use it so:

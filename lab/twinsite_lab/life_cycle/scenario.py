@@ -75,12 +75,13 @@ def play(hosts: Hosts, guest: image.Image | None, parts: list[str]) -> None:
         print(f"\n== {name}: passed in {time.monotonic() - began:.0f} s", flush=True)
 
 
-def boot(arguments: argparse.Namespace, lab_command: Callable[[list[str]], None]) -> None:
+def boot(arguments: argparse.Namespace, lab_command: Callable[[list[str]], None], *options: str) -> None:
     with tempfile.NamedTemporaryFile("w") as layout:
         print(cluster.machines(arguments.policy), file=layout, flush=True)
         packages = [f"--packages={arguments.packages}"] if arguments.packages else []
         owner = 0 if arguments.keep or arguments.reuse or arguments.update else os.getpid()
-        lab_command(["up", "--stock", f"--topology={layout.name}", f"--owner={owner}", f"--build={arguments.build}", *packages])
+        lab_command(["up", "--stock", f"--topology={layout.name}", f"--owner={owner}", f"--build={arguments.build}", *packages,
+                     *options])
 
 
 def run(arguments: argparse.Namespace, lab_command: Callable[[list[str]], None]) -> None:

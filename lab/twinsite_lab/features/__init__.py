@@ -1,0 +1,1 @@
+"""Scenarios for the optional features, which share one cluster."""
