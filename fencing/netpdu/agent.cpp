@@ -143,12 +143,22 @@ Result<std::vector<std::string>> Agent::outlets() {
 
 Status Agent::switch_all(const std::vector<std::string>& outlets, OutletState wanted,
                          const Deadline& deadline, Milliseconds to_follow) {
+    const auto note_command = [&] {
+        if (wanted == OutletState::off) {
+            switched_ = {.off = outlets};
+        }
+    };
     const power::SwitchTiming timing{.deadline = deadline,
                                      .first_look = std::max(settings_.power_wait, Milliseconds(20)),
                                      .poll_interval = settings_.poll_interval,
                                      .settle = settings_.settle,
-                                     .to_follow = to_follow};
-    return power::switch_outlets(device_, outlets, wanted, clock_, timing);
+                                     .to_follow = to_follow,
+                                     .before_command = note_command};
+    TRY(power::switch_outlets(device_, outlets, wanted, clock_, timing));
+    if (wanted == OutletState::on) {
+        switched_ = {.on = true};
+    }
+    return {};
 }
 
 Result<Outcome> Agent::on() {

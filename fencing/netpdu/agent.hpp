@@ -18,6 +18,12 @@ struct Outcome {
     std::string output; ///< for stdout
 };
 
+/// What an action has done to the outlets, whether it succeeded or not.
+struct Switched {
+    std::vector<std::string> off{}; ///< commanded off, and not seen on since
+    bool on = false;
+};
+
 class Agent {
 public:
     Agent(const Settings& settings, power::PowerDevice& device, Clock& clock,
@@ -29,6 +35,7 @@ public:
 
     /// Performs settings.action, which must be one that needs the device.
     Result<Outcome> perform();
+    [[nodiscard]] const Switched& switched() const { return switched_; }
 
 private:
     Result<Outcome> on();
@@ -51,6 +58,7 @@ private:
     power::PowerDevice& device_;
     Clock& clock_;
     Deadline deadline_;
+    Switched switched_;
 };
 
 } // namespace twinsite::fencing

@@ -1,6 +1,7 @@
 // fence_netpdu: fencing through networked power outlets.
 #include "agent.hpp"
 #include "fencing/api/program.hpp"
+#include "reboot_watcher.hpp"
 #include "settings.hpp"
 
 #include <twinsite/base/text.hpp>
@@ -54,8 +55,7 @@ Result<std::unique_ptr<power::PowerDevice>> snmp_device(const Settings& settings
         auto detected = TRY(detect(settings, *client, deadline));
         model = std::move(detected);
     }
-    log::debug("{}: fencing step \"{}\" succeeded", printable(settings.target.address),
-               model->title);
+    log::debug("{}: the model is \"{}\"", printable(settings.target.address), model->title);
     return power::make_snmp_device(std::move(*model->snmp), std::move(client));
 }
 
@@ -86,7 +86,7 @@ Result<Outcome> validate(const Settings& settings, Clock& clock, const Deadline&
     return client ? Result<Outcome>(Outcome{}) : fail(client.error());
 }
 
-Result<Outcome> perform(Settings settings) {
+Result<Outcome> perform(Settings& settings, Switched& switched) {
     SystemClock clock;
     process::SystemCommandRunner runner;
     if (settings.action == "off" || settings.action == "reboot") {
@@ -98,7 +98,22 @@ Result<Outcome> perform(Settings settings) {
         return validate(settings, clock, deadline);
     }
     const auto device = TRY(open_device(settings, clock, deadline));
-    return Agent(settings, *device, clock, deadline).perform();
+    Agent agent(settings, *device, clock, deadline);
+    auto outcome = agent.perform();
+    switched = agent.switched();
+    return outcome;
+}
+
+Status watch_outlets(const Settings& settings, const Switched& switched) {
+    if (switched.off.empty()) {
+        return switched.on ? stop_reboot_watcher(settings) : Status{};
+    }
+    return start_reboot_watcher(settings, [&]() -> Result<std::vector<power::OutletReading>> {
+        SystemClock clock;
+        const auto deadline = Deadline::after(clock, settings.power_timeout);
+        const auto device = TRY(open_device(settings, clock, deadline));
+        return device->read(switched.off, deadline);
+    });
 }
 
 log::Options log_options(const Output& output) {
@@ -137,7 +152,8 @@ int run(int argc, char** argv) {
     if (input && print_document(netpdu(), *input, action_of(*input))) {
         return 0;
     }
-    const log::Session session(log_options(input ? output_of(*input) : Output{}));
+    std::optional<log::Session> session(std::in_place,
+                                        log_options(input ? output_of(*input) : Output{}));
     if (!input) {
         return finish(fail(input.error()));
     }
@@ -149,7 +165,14 @@ int run(int argc, char** argv) {
         return finish(fail(settings.error()));
     }
     end_at_the_latest(*settings);
-    return finish(perform(std::move(*settings)));
+    Switched switched;
+    const int code = finish(perform(*settings, switched));
+    session.reset(); // the watcher logs to the system log
+    if (const auto watched = watch_outlets(*settings, switched); !watched) {
+        fmt::print(stderr, "fence_netpdu: warning: cannot watch the reboot: {}\n",
+                   watched.error().message);
+    }
+    return code;
 }
 
 } // namespace

@@ -173,6 +173,9 @@ private:
     }
 
     void command_all(OutletCommand command) {
+        if (timing_.before_command) {
+            timing_.before_command();
+        }
         first_commanded_ = clock_.now();
         repeats_ = !cycles_;
         if (is_slow_ && !cycles_ && identifiers_.size() > 1 &&

@@ -133,11 +133,32 @@ EventResult one_of_two_pdus_is_silent(Stage& stage) {
     return script.done();
 }
 
+EventResult pdu_fails_during_reboot(Stage& stage) {
+    Script script(stage);
+    const std::vector<Outlet> outlets{{"pdu-rz1", "3"}};
+    await_home(script, seconds(120));
+    const std::string device = "crm_resource --resource fence_rz1-b ";
+    script.run("rz1-a", device + "--set-parameter reboot_hold --parameter-value 12");
+    await_settled(script, "rz1-a");
+    script.must(script.lab().power("rz1-b", "hang"), "hang");
+    script.await(seconds(60), "the outlet is off", [&] { return missing_dark(outlets); });
+    script.must(stage.hold(seconds(4), [&] { return missing_dark(outlets); }), "off is verified");
+    script.must(script.lab().power("pdu-rz1", "hang"), "the PDU hangs");
+    await_fenced(script, "rz1-b", "rz1-a");
+    script.must(script.lab().power("pdu-rz1", "resume"), "the PDU answers again");
+    script.must(stage.hold(seconds(2), [&] { return missing_dark(outlets); }), "the node is off");
+    script.run("rz1-a", device + "--delete-parameter reboot_hold");
+    await_home(script, seconds(300));
+    return script.done();
+}
+
 const std::vector<Event>& one_feed_events() {
     static const std::vector<Event> all{
         {"hung-host", "a compute host hangs; it is fenced, and off in truth", compute_host_hangs},
         {"two-supplies", "a storage node with two supplies on one PDU hangs",
          two_supplies_on_one_pdu},
+        {"interrupted-reboot", "a PDU hangs between off and on: the node returns with it",
+         pdu_fails_during_reboot},
     };
     return all;
 }

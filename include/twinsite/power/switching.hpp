@@ -6,6 +6,7 @@
 #include <twinsite/base/result.hpp>
 #include <twinsite/power/device.hpp>
 
+#include <functional>
 #include <optional>
 #include <span>
 #include <string>
@@ -23,6 +24,8 @@ struct SwitchTiming {
     Milliseconds settle{1000};
     /// For a device that has taken every command: how long the outlets may then take to follow.
     Milliseconds to_follow = std::chrono::hours(24);
+    /// Called before the first command is sent.
+    std::function<void()> before_command{};
 };
 
 /// Identifiers of the outlets PLUGS mean: an identifier, or a name. Numbers are taken as such. A
