@@ -134,6 +134,16 @@ void add_new_hardware_options(Command& add, operations::AddVmRequest& request) {
           false,
           "TYPE",
           {"bios", "uefi", "uefi-secure"}},
+         {"--tpm", &request.tpm, "Add a TPM 2.0; requires UEFI"},
+         {"--firmware-volume", &request.firmware_volume,
+          "Volume for UEFI variables and TPM state, or none. Default: NAME-firmware", false,
+          "LUN/VOLUME"},
+         {"--xen-type",
+          &request.xen_type,
+          "Type of a Xen guest (default: hvm if all hosts support it, else pv)",
+          false,
+          "TYPE",
+          {"hvm", "pvh", "pv"}},
          {"--mac", &request.macs, "MAC address of the next NIC; may be repeated", false, "MAC"}});
     add_hotplug_limits(add, request.max_memory_mib, request.max_cpus);
 }

@@ -57,6 +57,7 @@ Result<Plan> plan(Environment& env, const RemoveNodesRequest& request);
 struct AddLunRequest {
     site::LunWish lun;
     std::vector<std::string> use_disks{};
+    std::vector<std::string> portals{}; ///< NODE=ADDRESS,NODE=ADDRESS for each fabric
 };
 Result<Plan> plan(Environment& env, const AddLunRequest& request);
 
@@ -128,6 +129,10 @@ struct AddVmRequest {
     std::int64_t max_memory_mib = 0;
     std::int64_t max_cpus = 0;
     std::function<Status(site::Xml&)> adjust_domain{}; ///< called after the above are applied
+    bool tpm = false;
+    std::string firmware_volume{}; ///< LUN/VOLUME for UEFI variables and TPM state, or "none"
+    std::function<Result<std::string>()> uefi_variables{}; ///< those that a clone starts with
+    std::string xen_type{};                                ///< hvm, pvh or pv
 };
 Result<Plan> plan(Environment& env, const AddVmRequest& request);
 
