@@ -132,10 +132,12 @@ void FieldReader::value(std::string_view key, site::Paths paths, const site::Fie
         return;
     }
     if (std::ssize(list->items) < field.low || std::ssize(list->items) > field.high) {
+        const bool fabrics = key == "portals";
         findings_.add("schema-invalid", object_.at(key),
-                      fmt::format("a mirror has {} to {} paths, not {}", field.low, field.high,
+                      fmt::format("a {} has {} to {} {}, not {}", fabrics ? "target" : "mirror",
+                                  field.low, field.high, fabrics ? "fabrics" : "paths",
                                   list->items.size()),
-                      "Specify one path per network, or omit \"paths\".");
+                      fmt::format("Specify one entry per network, or omit \"{}\".", key));
         return;
     }
     for (std::size_t i = 0; i < list->items.size(); ++i) {

@@ -1,4 +1,4 @@
-// What only DRBD 9 can do: a third copy, a tiebreaker, several paths.
+// A LUN's nodes and their addresses: a third copy, a tiebreaker, replication paths and fabrics.
 #include "lib/config/rules.hpp"
 
 #include <twinsite/base/canonical.hpp>
@@ -64,19 +64,21 @@ void check_order(const site::Lun& lun, Findings& findings) {
 }
 
 /// "" when PATH will do. TAKEN collects the addresses.
-std::string path_fault(const site::Lun& lun, const site::MirrorPath& path,
-                       std::set<std::string>& taken) {
+std::string path_fault(const site::Lun& lun, const std::vector<std::string>& nodes,
+                       const site::MirrorPath& path, std::set<std::string>& taken) {
     std::set<bool> families;
     for (const auto& [node, address] : path) {
-        if (!lun.has_member(node)) {
-            return fmt::format("{} is not a node of this mirror", printable(node));
+        if (std::ranges::count(nodes, node) == 0) {
+            return fmt::format("{} {}", printable(node),
+                               lun.has_member(node) ? "has no replica"
+                                                    : "is not a node of this mirror");
         }
         if (!taken.insert(canonical_address(address)).second) {
             return fmt::format("the address {} is used twice", printable(address));
         }
         families.insert(address.find(':') != std::string::npos);
     }
-    for (const std::string& member : lun.members()) {
+    for (const std::string& member : nodes) {
         if (!path.contains(member)) {
             return fmt::format("{} has no address on this path", member);
         }
@@ -84,19 +86,30 @@ std::string path_fault(const site::Lun& lun, const site::MirrorPath& path,
     return families.size() > 1 ? "this path mixes IPv4 and IPv6" : "";
 }
 
+/// Each of NODES needs its own address in each of NETWORKS.
+void check_networks(const site::Lun& lun, const std::vector<std::string>& nodes,
+                    const std::vector<site::MirrorPath>& networks, const std::string& where,
+                    Findings& findings) {
+    std::set<std::string> taken;
+    for (std::size_t i = 0; i < networks.size(); ++i) {
+        if (const std::string fault = path_fault(lun, nodes, networks[i], taken); !fault.empty()) {
+            findings.add(
+                "schema-invalid", below(where, i), fault,
+                fmt::format("Give each of {} its own address in this network.", join(nodes, ", ")));
+        }
+    }
+}
+
 void check_paths(const site::Lun& lun, Findings& findings) {
     const std::string where = in_mirror(lun, "paths");
     if (!lun.mirror.paths.empty() && lun.mirror.drbd != "9") {
         findings.add("schema-invalid", where, "paths need DRBD 9", use_nine);
     }
-    std::set<std::string> taken;
-    for (std::size_t i = 0; i < lun.mirror.paths.size(); ++i) {
-        if (const std::string fault = path_fault(lun, lun.mirror.paths[i], taken); !fault.empty()) {
-            findings.add("schema-invalid", below(where, i), fault,
-                         fmt::format("Give each of {} its own address in this network.",
-                                     join(lun.members(), ", ")));
-        }
-    }
+    std::vector<std::string> nodes = lun.members();
+    check_networks(lun, nodes, lun.mirror.paths, where, findings);
+    std::erase(nodes, lun.mirror.tiebreaker);
+    check_networks(lun, nodes, lun.target.portals, below("/luns", lun.name) + "/target/portals",
+                   findings);
 }
 
 } // namespace

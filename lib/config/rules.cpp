@@ -145,10 +145,12 @@ void check_volumes(const ObjectReader& object, const site::Lun& lun, Findings& f
 } // namespace
 
 void check_rules(ObjectReader& object, const site::Lun& lun, Findings& findings) {
-    if (object.has("target", JsonKind::object) != object.has("address", JsonKind::object)) {
-        findings.add(
-            "schema-invalid", object.path(), "\"target\" and \"address\" must be set together",
-            "Set both, or omit both to let VMs use the mirror's device on their own host.");
+    if (!lun.multipath() && !lun.datastore &&
+        object.has("target", JsonKind::object) != object.has("address", JsonKind::object)) {
+        findings.add("schema-invalid", object.path(),
+                     "\"target\" and \"address\" must be set together",
+                     "Set both, give the target \"portals\" instead of an address, or omit both to "
+                     "let VMs use the mirror's device on their own host.");
     }
     if (object.has("second_address", JsonKind::object) &&
         !object.has("address", JsonKind::object)) {

@@ -31,6 +31,9 @@ void check_references(const site::Topology& topology, Findings& findings);
 /// What a third copy, a tiebreaker and paths require of the rest of the file.
 void check_members(const site::Topology& topology, Findings& findings);
 
+/// What fixed portals, clients, persistent reservations and datastores require of their LUN.
+void check_exports(const site::Topology& topology, Findings& findings);
+
 // What single values must look like.
 
 /// "", or the reason why TEXT has not this FORM.

@@ -257,7 +257,11 @@ std::string topology_schema() {
                                        {"maximum", 1},
                                        {"description", "Version of the file format. Default: 1"}};
     Document& lun = schema["properties"]["luns"]["additionalProperties"];
-    lun["dependentRequired"] = {{"target", {"address"}}, {"address", {"target"}}};
+    const auto with = [](const char* key) { return Document{{"required", {key}}}; };
+    const Document with_portals{{"properties", {{"target", with("portals")}}}};
+    lun["dependentSchemas"]["target"]["oneOf"] = Document::array({with("address"), with_portals});
+    lun["dependentSchemas"]["address"]["anyOf"] =
+        Document::array({with("target"), with("datastore")});
     lun["if"] = {{"not", {{"required", {"volumes"}}}}};
     lun["then"] = {{"properties", {{"mirror", {{"required", {"nodes", "device"}}}}}}};
     return laid_out(schema, 0) + "\n";

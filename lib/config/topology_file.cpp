@@ -198,6 +198,7 @@ Result<Loaded> parse_topology(std::string_view text) {
     }
     check_references(topology, findings);
     check_members(topology, findings);
+    check_exports(topology, findings);
     complete_witness(topology, findings);
     drop_repeated_predecessors(topology);
 

@@ -16,6 +16,9 @@ public:
     Document json = Document::object();
 
     void value(const char* key, const std::string& text, const site::Field& field) {
+        if (field.omit_first_word && text == field.words.front()) {
+            return;
+        }
         if (!text.empty() || field.always_written) {
             json[key] = text;
         } else if (field.required) {

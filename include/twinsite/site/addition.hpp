@@ -19,6 +19,8 @@ struct LunWish {
     std::string ip;                 ///< of its target; not for converged hosts
     std::vector<std::string> disks; ///< NODE:DEVICE, two; none: made in the nodes' pools
     std::string second_ip{};        ///< in a second storage network; "" for none
+    std::vector<Fabric> portals{};  ///< instead of IP
+    bool datastore = false;
 };
 
 /// Device, port and iqn are the next free ones; nodes, network and options those of the first LUN

@@ -13,6 +13,11 @@ namespace twinsite::site {
 /// As people write it: "red", "red/data".
 std::string volume_name(const Lun& lun, const Volume& volume);
 
+/// The identifier under which multipath-tools knows VOLUME.
+std::string wwid_of(const Lun& lun, const Volume& volume);
+/// /dev/disk/by-id/dm-uuid-mpath-WWID, which does not depend on a host's aliases.
+std::string multipath_device(const Lun& lun, const Volume& volume);
+
 /// A disk that holds data of a guest.
 struct DomainDisk {
     std::string device;       ///< "vda"
@@ -21,6 +26,8 @@ struct DomainDisk {
     const Volume* volume = nullptr;
     std::int64_t offset = 0; ///< of a slice, in bytes
     std::int64_t bytes = 0;  ///< 0: no slice; it may use any part of the volume
+    std::string file{};      ///< image file, relative to its datastore; "" for a volume
+    std::string format{};    ///< of that file
 
     [[nodiscard]] bool overlaps(const DomainDisk& other) const;
     bool operator==(const DomainDisk&) const = default;

@@ -7,13 +7,17 @@
 
 namespace twinsite::site {
 
-std::string mirror_id(std::string_view lun);         ///< mirror_red, the primitive
-std::string mirror_clone_id(std::string_view lun);   ///< mirror_red-clone
-std::string lun_group_id(std::string_view lun);      ///< lun_red
-std::string address_id(std::string_view lun);        ///< address_red
-std::string second_address_id(std::string_view lun); ///< address2_red
-std::string target_id(std::string_view lun);         ///< target_red
-std::string vm_id(std::string_view vm);              ///< vm_rot
+std::string mirror_id(std::string_view lun);          ///< mirror_red, the primitive
+std::string mirror_clone_id(std::string_view lun);    ///< mirror_red-clone
+std::string lun_group_id(std::string_view lun);       ///< lun_red
+std::string address_id(std::string_view lun);         ///< address_red
+std::string second_address_id(std::string_view lun);  ///< address2_red
+std::string target_id(std::string_view lun);          ///< target_red
+std::string portals_id(std::string_view lun);         ///< portals_red, on both storage nodes
+std::string portals_clone_id(std::string_view lun);   ///< portals_red-clone
+std::string initiator_id(std::string_view lun);       ///< initiator_red, on the compute nodes
+std::string initiator_clone_id(std::string_view lun); ///< initiator_red-clone
+std::string vm_id(std::string_view vm);               ///< vm_rot
 /// fence_rz1-a for the first PDU of a node, fence_rz1-a_2 for the second.
 std::string fence_id(std::string_view node, std::size_t nth);
 std::string bmc_fence_id(std::string_view node); ///< fence_rz1-a_bmc

@@ -39,6 +39,16 @@ struct CopyEntry {
     std::optional<std::int64_t> pool_percent{}; ///< how full the thin pool below it is
 };
 
+enum class PathState { active, standby, down, unknown };
+std::string_view to_string(PathState state);
+
+/// The connection from a compute node to a fixed portal.
+struct PathEntry {
+    std::string host{};
+    Portal portal{};
+    PathState state = PathState::unknown;
+};
+
 struct LunEntry {
     const Lun* lun = nullptr;
     Place place = Place::stopped;
@@ -55,6 +65,9 @@ struct LunEntry {
     bool disabled = false;           ///< by an administrator
     std::string degraded{};          ///< an agent's reason; "" for none
     std::string outage{};            ///< from assess(): why it is out of service; "" if it is not
+    std::vector<std::string> presented_on{}; ///< nodes whose fixed portals are known to be open
+    std::vector<PathEntry> paths{};          ///< by host; only with fixed portals
+    std::optional<std::int64_t> datastore_percent{}; ///< how full its file system is
 };
 
 struct VmEntry {

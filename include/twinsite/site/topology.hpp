@@ -121,6 +121,26 @@ struct Mirror {
     bool operator==(const Mirror&) const = default;
 };
 
+/// One storage network: the fixed address of each replica's node in it, by name.
+using Fabric = std::map<std::string, std::string>;
+
+/// A fixed address on which a storage node presents a LUN.
+struct Portal {
+    std::string node{};
+    std::string ip{};
+    std::size_t fabric = 0; ///< index into Target::portals; users count from 1
+    bool operator==(const Portal&) const = default;
+};
+
+/// An initiator that logs in by itself, with its own volumes and credentials.
+struct Client {
+    std::string initiator{};
+    std::vector<std::string> volumes{};
+    std::string chap_user{};
+    std::string chap_secret_file{};
+    bool operator==(const Client&) const = default;
+};
+
 struct Target {
     std::string iqn;
     std::string implementation = "lio";  ///< lio or tgt
@@ -130,6 +150,10 @@ struct Target {
     std::string grant_volume{}; ///< stores the grant record; "" for a target without grants
     bool grant_enforce = true;
     std::vector<std::string> external_volumes{}; ///< open to INITIATORS without a grant
+    std::vector<Fabric> portals{};               ///< none: the target listens on a floating address
+    std::int64_t grant_port = 3261;
+    std::vector<Client> clients{};
+    std::vector<std::string> reservation_volumes{}; ///< their SCSI reservations are mirrored
     bool operator==(const Target&) const = default;
 };
 
@@ -149,12 +173,25 @@ struct Lun {
     Address address;
     /// In a second storage network; without ip: none. Its loss moves nothing.
     Address second_address{};
+    /// A file system for image files, served by NFS on ADDRESS. It has no target.
+    bool datastore = false;
 
     /// VMs use the mirror's device on their own host, without iSCSI; both copies are promoted, so
     /// that a VM can move by live migration.
-    [[nodiscard]] bool converged() const { return target.iqn.empty(); }
-    /// That its target listens on: none, one, or one in each storage network.
+    [[nodiscard]] bool converged() const { return !has_target() && !datastore; }
+    /// It is served by iSCSI, on a floating address or on fixed portals.
+    [[nodiscard]] bool has_target() const { return !target.iqn.empty(); }
+    /// Both storage nodes present it on fixed portals, and hosts use a multipath device.
+    [[nodiscard]] bool multipath() const { return !target.portals.empty(); }
+    [[nodiscard]] bool is_datastore() const { return datastore; }
+    /// Its floating addresses: none, one, or one in each storage network.
     [[nodiscard]] std::vector<Address> addresses() const;
+    /// Its fixed portals, in the order of the replicas and then of the fabrics.
+    [[nodiscard]] std::vector<Portal> portals() const;
+    /// All floating and fixed addresses on which it may be served.
+    [[nodiscard]] std::vector<std::string> service_ips() const;
+    /// The first client that VOLUME is exported to; null if there is none.
+    [[nodiscard]] const Client* client_of(const Volume& volume) const;
     [[nodiscard]] bool has_named_volumes() const { return !volumes.front().name.empty(); }
     [[nodiscard]] bool has_grants() const { return !target.grant_volume.empty(); }
     [[nodiscard]] bool is_grant_volume(const Volume& volume) const {
@@ -294,7 +331,13 @@ struct Topology {
     BackupSchedule backup{};
     std::vector<AntiAffinity> anti_affinity{};
     BalanceSchedule balance{};
+    std::string hypervisor = "kvm"; ///< or xen
 
+    [[nodiscard]] bool xen() const { return hypervisor == "xen"; }
+    [[nodiscard]] std::string libvirt_uri() const {
+        return xen() ? "xen:///system" : "qemu:///system";
+    }
+    [[nodiscard]] const Lun* lun(std::string_view name) const;
     [[nodiscard]] const Node* node(std::string_view name) const;
     /// The nodes that run Corosync and have a vote: all but the remote ones.
     [[nodiscard]] std::vector<Node> members() const;

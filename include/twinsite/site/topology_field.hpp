@@ -42,6 +42,8 @@ struct Field {
     /// Numbers and bools are written only when they are not this.
     std::int64_t default_value = 0;
     bool always_written = false;
+    /// The first of WORDS is not written, so that releases without this key can read the file.
+    bool omit_first_word = false;
     /// Parameters, meta attributes, utilization or properties in the CIB that hold this value, or
     /// are there because of it; separated by blanks. An apply takes them back with the field.
     std::string_view cib{};

@@ -290,6 +290,49 @@ void describe(auto& file, MirrorOf of) {
         {.cib = "link_health", .help = "Show a lost or flapping link in Pacemaker's node health"});
 }
 
+void describe(auto& file, Client& client) {
+    file.value("initiator", client.initiator,
+               {.required = true,
+                .form = Form::initiator_name,
+                .cib = "clients",
+                .help = "Its iSCSI initiator name"});
+    file.value("volumes", client.volumes,
+               {.required = true,
+                .form = Form::reference,
+                .low = 1,
+                .help = "The volumes of this LUN that it may use"});
+    file.value("chap_user", client.chap_user,
+               {.required = true, .form = Form::word, .help = "Its CHAP user name"});
+    file.value("chap_secret_file", client.chap_secret_file,
+               {.required = true,
+                .form = Form::path,
+                .help = "File on the storage nodes whose first line is its CHAP password"});
+}
+
+void describe_access(auto& file, Target& target) {
+    file.value(
+        "grant_port", target.grant_port,
+        {.low = 1,
+         .high = 65535,
+         .default_value = Target{}.grant_port,
+         .cib = "grant_port",
+         .help = "TCP port of the grant service. LUNs that share a portal need different ones"});
+    file.value("portals", Paths{target.portals},
+               {.low = 1,
+                .high = 2,
+                .cib = "alua_portals alua_role alua_id",
+                .help = "Instead of \"address\": for each fabric, the fixed address of both "
+                        "storage nodes. Both present the LUN, and hosts use multipath with ALUA"});
+    file.list("clients", target.clients,
+              {.help = "Servers or guests that log in themselves; see \"twinsite volume export\". "
+                       "Requires enforced grants"});
+    file.value("reservation_volumes", target.reservation_volumes,
+               {.form = Form::reference,
+                .cib = "reservation_luns",
+                .help = "Volumes whose SCSI-3 persistent reservations survive a move or failover. "
+                        "Requires \"address\" and enforced grants"});
+}
+
 void describe(auto& file, TargetOf of) {
     Target& target = of.lun.target;
     file.value("iqn", target.iqn,
@@ -335,6 +378,7 @@ void describe(auto& file, TargetOf of) {
                 .cib = "external_luns",
                 .help = "With \"grant_volume\": the volumes that the listed initiators may use "
                         "without a grant"});
+    describe_access(file, target);
 }
 
 void describe(auto& file, Address& address) {
@@ -384,8 +428,12 @@ void describe(auto& file, Lun& lun) {
     file.object("target", TargetOf{lun},
                 {.help = "The iSCSI target. If it and \"address\" are omitted, the mirror is "
                          "promoted on both nodes and VMs use the local DRBD device"});
-    file.object("address", lun.address,
-                {.help = "The address that moves with the target; a LUN has both or neither"});
+    file.value("datastore", lun.datastore,
+               {.help = "A file system for image files, served by NFS instead of iSCSI. Requires "
+                        "\"address\" with a prefix, and no \"target\""});
+    file.object(
+        "address", lun.address,
+        {.help = "The floating address of a datastore, or of a target without \"portals\""});
     file.object("second_address", lun.second_address,
                 {.help = "The target's address in a second storage network. It moves with the "
                          "first one; when only its network is lost, the LUN stays where it is"});
@@ -671,6 +719,11 @@ void describe(auto& file, Topology& topology) {
     file.value("drbd", topology.drbd,
                {.words = {"8.4", "9"},
                 .help = "DRBD version of mirrors that do not specify one. Default: 8.4"});
+    file.value("hypervisor", topology.hypervisor,
+               {.words = {"kvm", "xen"},
+                .omit_first_word = true,
+                .cib = "hypervisor",
+                .help = "Hypervisor of the compute nodes"});
     file.named("luns", topology.luns,
                {.always_written = true, .help = "Disks that are mirrored between the sites"});
     file.named("vms", topology.vms, {.always_written = true, .help = "Virtual machines"});

@@ -29,10 +29,12 @@ struct Failure {
     std::set<std::string, std::less<>> pdus = {};
     /// Single nodes that an operator confirmed to be dead (go-live).
     std::set<std::string, std::less<>> confirmed_nodes = {};
+    /// Storage networks of the LUNs with fixed portals, as indices into Target::portals.
+    std::set<std::size_t> fabrics = {};
 };
 
-/// From "node:N", "power:N", "pdu:P", "site:S", "storage:N", "link". Error invalid_config for
-/// anything else, and for names that do not exist.
+/// From "node:N", "power:N", "pdu:P", "site:S", "storage:N", "fabric:1", "link". Error
+/// invalid_config for anything else, and for names that do not exist.
 Result<Failure> parse_failure(const Topology& topology, std::span<const std::string> events);
 
 enum class LunFate {
@@ -54,6 +56,8 @@ struct LunOutcome {
     /// "in sync", "rz1 -> rz2" (the second copy is behind and will be overwritten) or "conflict".
     std::string divergence;
     std::string reason;
+    /// The fixed portals that remain active.
+    std::vector<Portal> active_portals = {};
 };
 
 enum class VmFate {

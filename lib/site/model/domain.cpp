@@ -31,8 +31,7 @@ std::string_view whole_device(std::string_view device) {
 /// The names that udev and multipath derive from the NAA identifier of a LUN.
 bool is_wwid_of(std::string_view device, const Disk& disk) {
     return (device.starts_with("/dev/disk/by-id/") || device.starts_with("/dev/mapper/")) &&
-           whole_device(device).ends_with(scsi::naa_of_serial(scsi::derived_serial(
-               disk.lun.target.iqn, static_cast<std::uint64_t>(disk.volume.number))));
+           whole_device(device).ends_with(wwid_of(disk.lun, disk.volume).substr(1));
 }
 
 } // namespace
@@ -174,6 +173,15 @@ bool is_data_disk(const Xml& disk) {
 
 std::string volume_name(const Lun& lun, const Volume& volume) {
     return volume.name.empty() ? lun.name : fmt::format("{}/{}", lun.name, volume.name);
+}
+
+std::string wwid_of(const Lun& lun, const Volume& volume) {
+    return "3" + scsi::naa_of_serial(scsi::derived_serial(
+                     lun.target.iqn, static_cast<std::uint64_t>(volume.number)));
+}
+
+std::string multipath_device(const Lun& lun, const Volume& volume) {
+    return "/dev/disk/by-id/dm-uuid-mpath-" + wwid_of(lun, volume);
 }
 
 bool DomainDisk::overlaps(const DomainDisk& other) const {

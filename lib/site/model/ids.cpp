@@ -22,6 +22,18 @@ std::string second_address_id(std::string_view lun) {
 std::string target_id(std::string_view lun) {
     return fmt::format("target_{}", lun);
 }
+std::string portals_id(std::string_view lun) {
+    return fmt::format("portals_{}", lun);
+}
+std::string portals_clone_id(std::string_view lun) {
+    return fmt::format("portals_{}-clone", lun);
+}
+std::string initiator_id(std::string_view lun) {
+    return fmt::format("initiator_{}", lun);
+}
+std::string initiator_clone_id(std::string_view lun) {
+    return fmt::format("initiator_{}-clone", lun);
+}
 std::string vm_id(std::string_view vm) {
     return fmt::format("vm_{}", vm);
 }

@@ -80,6 +80,32 @@ std::vector<Address> Lun::addresses() const {
     return all;
 }
 
+std::vector<Portal> Lun::portals() const {
+    std::vector<Portal> all;
+    for (const Replica& replica : replicas()) {
+        for (std::size_t fabric = 0; fabric < target.portals.size(); ++fabric) {
+            if (target.portals[fabric].contains(replica.node)) {
+                all.push_back({replica.node, target.portals[fabric].at(replica.node), fabric});
+            }
+        }
+    }
+    return all;
+}
+
+std::vector<std::string> Lun::service_ips() const {
+    std::vector<std::string> all;
+    std::ranges::transform(addresses(), std::back_inserter(all), &Address::ip);
+    std::ranges::transform(portals(), std::back_inserter(all), &Portal::ip);
+    return all;
+}
+
+const Client* Lun::client_of(const Volume& volume) const {
+    const auto found = std::ranges::find_if(target.clients, [&](const Client& client) {
+        return std::ranges::count(client.volumes, volume.name) > 0;
+    });
+    return found == target.clients.end() ? nullptr : &*found;
+}
+
 std::string Lun::place_of(const Volume& volume) const {
     return "/luns/" + name + (has_named_volumes() ? "/volumes/" + volume.name : "/mirror");
 }
@@ -107,6 +133,10 @@ std::vector<std::string> Vm::disks() const {
 
 const Node* Topology::node(std::string_view name) const {
     return find_named(nodes, name);
+}
+
+const Lun* Topology::lun(std::string_view name) const {
+    return find_named(luns, name);
 }
 
 const Pdu* Topology::pdu(std::string_view name) const {
