@@ -18,6 +18,7 @@ struct InitRequest {
     site::Snmp snmp{
         .user = {}, .auth = "SHA-256", .priv = "AES", .secret_file = {}, .priv_secret_file = {}};
     site::Bmc bmc{}; ///< without an address; user and password default to those of SNMP
+    std::vector<std::string> portal_networks{}; ///< "CIDR,..." for each fabric, instead of LUN_IPS
 };
 
 /// The sites and their hosts, and nothing else. Errors: invalid_config.
@@ -34,5 +35,10 @@ using ResolvedNames = std::map<std::string, std::vector<std::string>>;
 Result<site::Topology> complete_topology(site::Topology topology, const Reports& reports,
                                          const ResolvedNames& resolved,
                                          const std::vector<std::string>& cluster_networks);
+/// With PORTAL_NETWORKS, the LUNs get portals on the addresses of their storage nodes.
+Result<site::Topology> complete_topology(site::Topology topology, const Reports& reports,
+                                         const ResolvedNames& resolved,
+                                         const std::vector<std::string>& cluster_networks,
+                                         const std::vector<std::string>& portal_networks);
 
 } // namespace twinsite::deploy

@@ -34,6 +34,15 @@ struct Inventory {
     bool operator==(const Inventory&) const = default;
 };
 
+struct XenReport {
+    bool dom0 = false;
+    std::int64_t dom0_mib = 0;  ///< 0: its size is not fixed
+    bool saves_domains = false; ///< xendomains saves them at shutdown and restores them at boot
+    std::string default_uri{};  ///< of virsh; "" if it cannot connect
+    std::string error{};        ///< why Xen could not be queried
+    bool operator==(const XenReport&) const = default;
+};
+
 /// A certificate or private key. A private key is never part of a report.
 struct TlsFile {
     std::string path{};

@@ -124,6 +124,7 @@ struct NodeReport {
     // Earlier releases leave these two empty.
     std::map<std::string, FileState> files{}; ///< the copied files that exist, by path
     std::string generations{};                ///< the text of generations_file
+    XenReport xen{};                          ///< with the versions
     bool operator==(const NodeReport&) const = default;
 };
 

@@ -18,6 +18,11 @@ namespace twinsite::hypervisor {
 struct GuestProcess {
     pid_t pid = -1;
     char state = '?'; ///< as in proc(5): R, S, D, T, Z, ...
+    /// A Xen guest has a domain ID instead of a PID. Its states are R, T (paused), Z (shut down or
+    /// crashed) and D (being destroyed).
+    int xen_id = -1;
+
+    [[nodiscard]] bool is_xen_domain() const { return xen_id >= 0; }
 
     /// Stopped by a signal or a debugger: it is there, and the guest stands still.
     [[nodiscard]] bool stopped() const { return state == 'T' || state == 't'; }
@@ -38,6 +43,10 @@ public:
     virtual Result<std::optional<GuestProcess>> find(const DomainIdentity& identity) = 0;
     /// Only a short look at the usual place: nullopt proves nothing.
     virtual std::optional<GuestProcess> glance(const DomainIdentity& identity) = 0;
+    /// Without the daemon. Errors: not_installed if only the daemon can ask this kind of guest.
+    virtual Status ask_to_shut_down(const DomainIdentity& /*identity*/) {
+        return fail(ErrorKind::not_installed, "only libvirt can ask this guest to shut down");
+    }
     /// Signal the guest's process; success when there is none.
     virtual Status signal(const DomainIdentity& identity, KillMode mode) = 0;
     /// Whether a guest runs here that may be this resource's: any but those that bear the mark of
