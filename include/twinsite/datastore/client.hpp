@@ -1,0 +1,33 @@
+// The NFS mounts of a compute host. Only child processes touch a mount, because it can hang.
+#pragma once
+
+#include <twinsite/process/command.hpp>
+
+#include <filesystem>
+#include <map>
+#include <string>
+#include <vector>
+
+namespace twinsite::datastore {
+
+inline constexpr const char* mount_table = "/proc/self/mounts";
+
+/// The address of the server of each mounted datastore, by name.
+Result<std::map<std::string, std::string>>
+mounted_datastores(const std::filesystem::path& table = mount_table);
+
+Status mount_datastore(const std::string& name, const std::string& ip,
+                       process::CommandRunner& runner, const Deadline& deadline);
+
+/// Sends a request that the client never answers from its cache.
+Status ping_server(const std::string& name, process::CommandRunner& runner,
+                   const Deadline& deadline);
+
+/// The direct writes of a killed process stay queued in the kernel. If its locks expire meanwhile,
+/// they would overwrite the data of the image's next owner. So this fails all pending requests to
+/// those datastores of DISK_PATHS (empty: to all) that do not respond, including other guests'.
+Status cancel_pending_writes(const std::vector<std::string>& disk_paths,
+                             process::CommandRunner& runner, const Deadline& deadline,
+                             const std::filesystem::path& table = mount_table);
+
+} // namespace twinsite::datastore

@@ -1,0 +1,1 @@
+twinsite_library(datastore SOURCES client.cpp LINK twinsite_base twinsite_process)

@@ -1,0 +1,94 @@
+#include <twinsite/base/canonical.hpp>
+#include <twinsite/base/datastore_layout.hpp>
+#include <twinsite/base/file.hpp>
+#include <twinsite/base/text.hpp>
+#include <twinsite/datastore/client.hpp>
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+namespace twinsite::datastore {
+
+namespace {
+
+/// The client derives its TCP keepalive (1 s) and user timeout (3 s) from timeo and retrans, and
+/// finds a server that has moved through them. Hosts look for files that others have just created.
+constexpr const char* nfs_options =
+    "vers=4.2,hard,timeo=10,retrans=2,retry=0,lookupcache=positive,nosuid,nodev,noexec";
+constexpr Milliseconds longest_ping{3000};
+
+Status fail_pending_requests(const std::string& name, process::CommandRunner& runner,
+                             const Deadline& deadline, const std::filesystem::path& table) {
+    // The kernel fails the requests first, and only then finds out whether the mount is busy.
+    const auto is_gone = [&] {
+        const auto mounts = mounted_datastores(table);
+        return mounts && !mounts->contains(name);
+    };
+    const auto output = runner.run(
+        {{"umount", "--force", "--no-canonicalize", "--internal-only", mount_point(name)},
+         {},
+         {{"LC_ALL", "C"}},
+         is_gone},
+        deadline);
+    if ((output && (output->ok() || output->err.find("is busy") != std::string::npos)) ||
+        is_gone()) {
+        return {};
+    }
+    return fail(ErrorKind::unreachable,
+                fmt::format("cannot cancel the pending writes to datastore {}: {}", name,
+                            output ? output->error_text() : output.error().message));
+}
+
+} // namespace
+
+Result<std::map<std::string, std::string>> mounted_datastores(const std::filesystem::path& table) {
+    const std::string text = TRY(read_file(table, 16 * default_file_limit));
+    std::map<std::string, std::string> servers;
+    for (const std::string_view line : lines(text)) {
+        const auto fields = split(line);
+        if (fields.size() > 2 && fields[2] == "nfs4" && fields[1].starts_with(mount_root)) {
+            const std::string host = fields[0].substr(0, fields[0].rfind(":/"));
+            servers[fields[1].substr(mount_root.size())] =
+                canonical_address(join(split(host, "[]"), ""));
+        }
+    }
+    return servers;
+}
+
+Status mount_datastore(const std::string& name, const std::string& ip,
+                       process::CommandRunner& runner, const Deadline& deadline) {
+    const std::string source = ip.find(':') == std::string::npos ? ip + ":/" : "[" + ip + "]:/";
+    const auto output = TRY(runner.run(
+        {{"mount", "--mkdir", "-t", "nfs4", "-o", nfs_options, source, mount_point(name)}, {}, {}},
+        deadline));
+    return output.ok() ? Status() : fail(ErrorKind::unreachable, output.error_text());
+}
+
+Status ping_server(const std::string& name, process::CommandRunner& runner,
+                   const Deadline& deadline) {
+    return runner.run_ok({{"stat", "--file-system", mount_point(name)}, {}, {}}, deadline)
+        .map([](const std::string&) {});
+}
+
+Status cancel_pending_writes(const std::vector<std::string>& disk_paths,
+                             process::CommandRunner& runner, const Deadline& deadline,
+                             const std::filesystem::path& table) {
+    const SystemClock clock;
+    const auto mounts = TRY(mounted_datastores(table));
+    for (const auto& mount : mounts) {
+        const std::string& name = mount.first;
+        const auto is_on_it = [&](const std::string& path) {
+            return canonical_path(path).starts_with(mount_point(name) + "/");
+        };
+        // While the server responds, the kernel keeps the locks until the writes have completed.
+        const Milliseconds wait = std::min(longest_ping, deadline.left(clock) / 2);
+        if ((disk_paths.empty() || std::ranges::any_of(disk_paths, is_on_it)) &&
+            !ping_server(name, runner, deadline.within(clock, wait))) {
+            TRY(fail_pending_requests(name, runner, deadline, table));
+        }
+    }
+    return {};
+}
+
+} // namespace twinsite::datastore
