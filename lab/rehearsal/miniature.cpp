@@ -54,6 +54,11 @@ Status check_addresses(const site::Topology& topology) {
 Status check_storage(const site::Topology& topology) {
     std::map<std::string, std::size_t> disks;
     for (const site::Lun& lun : topology.luns) {
+        if (lun.multipath() || lun.is_datastore()) {
+            return refuse(fmt::format("{} is a {}, which a rehearsal does not support: remove it "
+                                      "and its VMs from a copy of the topology",
+                                      lun.name, lun.multipath() ? "multipath LUN" : "datastore"));
+        }
         if (lun.members().size() > 2) {
             return refuse(
                 fmt::format("{} has three nodes, and the lab's DRBD 8.4 takes two", lun.name));
@@ -176,6 +181,10 @@ void scale_luns(Miniature& small) {
 }
 
 void scale_vms(Miniature& small) {
+    if (small.topology.xen()) {
+        small.stand_ins.insert("QEMU replaces Xen.");
+        small.topology.hypervisor = "kvm";
+    }
     for (site::Vm& vm : small.topology.vms) {
         if (vm.disks().size() > 1) {
             small.stand_ins.insert("A VM with several disks writes to its first one only.");

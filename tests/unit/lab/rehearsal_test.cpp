@@ -74,10 +74,21 @@ TEST_F(Rehearsal, what_the_lab_cannot_stand_in_for_is_refused) {
     EXPECT_THAT(why(), HasSubstr("15 disks"));
     topology.luns[0].mirror.tiebreaker = "rz2-b";
     EXPECT_THAT(why(), HasSubstr("three nodes"));
+    topology.luns[0].datastore = true;
+    EXPECT_THAT(why(), HasSubstr("is a datastore"));
+    topology.luns[0].target.portals = {{{"rz1-a", "10.1.0.1"}, {"rz2-a", "10.3.0.1"}}};
+    EXPECT_THAT(why(), HasSubstr("is a multipath LUN"));
     topology.luns[0].address.ip = "2001:db8::1";
     EXPECT_THAT(why(), HasSubstr("IPv4"));
     topology.vms.clear();
     EXPECT_THAT(why(), HasSubstr("needs VMs"));
+}
+
+TEST_F(Rehearsal, qemu_replaces_xen) {
+    topology.hypervisor = "xen";
+    const Miniature small = scale_down(topology, Isolation::keep_home).value();
+    EXPECT_FALSE(small.topology.xen());
+    EXPECT_THAT(small.stand_ins, Contains(HasSubstr("Xen")));
 }
 
 TEST_F(Rehearsal, the_token_is_the_admins_unless_the_nodes_crowd_the_machine) {
