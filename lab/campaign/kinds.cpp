@@ -149,6 +149,24 @@ Names the_etcd(const SitePlan& plan) {
 Names wire_of_the_etcd(const SitePlan& plan) {
     return plan.arbitrated ? Names{"witness:cluster"} : Names{};
 }
+Names multipath_hosts(const SitePlan& plan) {
+    const bool used =
+        std::ranges::any_of(plan.luns, [](const auto& lun) { return lun.second.multipath; });
+    return used ? plan.node_names : Names{};
+}
+Names fabric_ports(const SitePlan& plan) {
+    return each_with(multipath_hosts(plan), {"fabric-a", "fabric-b"});
+}
+Names fabric_links(const SitePlan& plan) {
+    Names ends = multipath_hosts(plan);
+    if (!ends.empty()) {
+        ends.emplace_back("sites");
+    }
+    return each_with(ends, {"fabric-a", "fabric-b", "fabric-a/fabric-b"});
+}
+Names path_daemons(const SitePlan& plan) {
+    return each_with(multipath_hosts(plan), {"iscsid", "multipathd"});
+}
 Names wrong_clocks(const SitePlan& plan) {
     return each_with(plan.node_names, {"-7200", "-45", "45", "7200", "260000"});
 }
@@ -366,6 +384,19 @@ const std::vector<FaultKind> kinds{
      nothing},
     {"false-confirm", 5, 25, 40, false_confirmations, confirm_falsely,
      [](const Fault& f) { return hide_node(f, false); }},
+    {"fabric-cut", 30, 1, 40, fabric_links,
+     [](const Fault& f) { return in_lab("cut " + with_spaces(f.target)); },
+     [](const Fault& f) { return in_lab("join " + with_spaces(f.target)); }},
+    {"fabric-flapping", 8, 3, 15, fabric_links, flap,
+     [](const Fault& f) { return in_lab("join " + with_spaces(f.target)); }},
+    {"fabric-lossy", 8, 3, 20, fabric_ports, [](const Fault& f) { return disturb(f, "loss 15%"); },
+     calm},
+    {"path-daemon-killed", 8, 2, 20, path_daemons,
+     [](const Fault& f) { return signal_daemon(f, "KILL"); },
+     [](const Fault& f) { return on_target(f, "sh /lab/source/services/15-multipath"); }},
+    {"path-daemon-stopped", 8, 2, 20, path_daemons,
+     [](const Fault& f) { return signal_daemon(f, "STOP"); },
+     [](const Fault& f) { return signal_daemon(f, "CONT"); }},
 };
 
 } // namespace

@@ -30,6 +30,7 @@ struct Options {
     std::string build = TWINSITE_BUILD_FOLDER;
     std::string json_file;
     std::string logs;
+    std::string multipath;
     unsigned timeout = 660; ///< a failed start is forgotten after 600 s (failure-timeout)
     unsigned shrink = 0;
     unsigned keep_pause = 0;
@@ -74,6 +75,9 @@ private:
                                        "--default-timeouts"};
         if (options.no_grants) {
             words.emplace_back("--no-grants");
+        }
+        if (!options.multipath.empty()) {
+            words.push_back("--multipath=" + options.multipath);
         }
         if (options.policy != "keep-home") {
             words.push_back("--" + options.policy);
@@ -221,6 +225,8 @@ int main(int argc, char** argv) {
                    "Also keep the logs if a VM paused for more than this many seconds");
     app.add_flag("--no-grants", options.no_grants,
                  "Test the isolation policy without storage grants");
+    app.add_option("--multipath", options.multipath,
+                   "Give these LUNs fixed portals on two fabrics: all, red or blue");
     app.add_flag("--attach", options.attach, "Use the running lab and leave it running");
     try {
         app.parse(argc, argv);

@@ -69,7 +69,7 @@ std::string missing_failover(Stage& stage, const std::string& victim, const std:
             return fmt::format("mirror_{} is not promoted elsewhere", name);
         }
         if (view->where("target_" + name) != promoted->second ||
-            view->where("address_" + name) != promoted->second) {
+            (!lun.multipath && view->where("address_" + name) != promoted->second)) {
             return fmt::format("address or target of {} did not follow", name);
         }
     }

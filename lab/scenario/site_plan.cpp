@@ -42,6 +42,7 @@ SitePlan plan_from(const Json& topology) {
             entry.replicas.push_back(node);
         }
         entry.converged = !lun.contains("target");
+        entry.multipath = !entry.converged && lun.at("target").contains("portals");
         plan.luns[name] = std::move(entry);
     }
     std::map<std::string, unsigned> guests_on;

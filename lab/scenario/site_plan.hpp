@@ -22,6 +22,7 @@ struct SitePlan {
         std::vector<unsigned> minors; ///< one for each volume
         std::vector<std::string> replicas;
         bool converged = false; ///< no target: guests use the mirror's device
+        bool multipath = false; ///< fixed portals instead of a floating address
     };
     struct Guest {
         std::string home;

@@ -92,8 +92,9 @@ std::string Stage::missing_luns(const ClusterView& view) {
             return fmt::format("mirror_{} is promoted on {}, away from {}", name, promoted->second,
                                lun.home);
         }
-        for (const char* part : {"address_", "target_"}) {
-            if (!lun.converged && view.where(part + name) != promoted->second) {
+        for (const auto& [part, exists] : {std::pair("address_", !lun.converged && !lun.multipath),
+                                           std::pair("target_", !lun.converged)}) {
+            if (exists && view.where(part + name) != promoted->second) {
                 return fmt::format("{}{} is on \"{}\"", part, name, view.where(part + name));
             }
         }

@@ -12,7 +12,7 @@ import time
 from pathlib import Path
 from xml.etree import ElementTree
 
-from . import bmc, files, instances, keeper, machine, network, pdu, power, programs, remote, root, used_disk, witness
+from . import bmc, files, instances, keeper, machine, multipath, network, pdu, power, programs, remote, root, used_disk, witness
 from . import node as nodes
 from .features import scenario as features
 from .layout import CACHE, COMMAND, FULL, INSTALLED, NETWORKS, NODE_MIB, SOURCE, STATE, STOCK, LabError, Layout, current, fabrics
@@ -95,6 +95,7 @@ def up(arguments):
     began = time.monotonic()
     arguments.systemd |= arguments.stock
     arguments.empty |= arguments.systemd
+    arguments.full |= bool(arguments.multipath)
     twinsite = programs.program(arguments.build, "twinsite")
     suite = arguments.suite or root.machine_suite()
     nodes.prepare(suite, arguments.full)
@@ -181,7 +182,7 @@ def run_command(words: list[str]) -> None:
 
 def lay_out_topology(arguments):
     if not (arguments.majority or arguments.arbitrated or arguments.two_feeds or arguments.bmc
-            or arguments.no_grants or arguments.default_timeouts):
+            or arguments.no_grants or arguments.default_timeouts or arguments.multipath):
         shutil.copyfile(arguments.topology, STATE / "topology.json")
         return
     topology = json.loads(Path(arguments.topology).read_text())
@@ -195,6 +196,8 @@ def lay_out_topology(arguments):
     if arguments.no_grants:
         for lun in topology["luns"].values():
             lun.get("target", {}).pop("grant_volume", None)
+    if arguments.multipath:
+        multipath.convert(topology, Layout(arguments.topology), arguments.multipath)
     if arguments.default_timeouts:
         for vm in topology["vms"].values():
             vm.pop("shutdown_timeout", None)
@@ -399,6 +402,7 @@ def parser():
                          help="nodes with two supplies take the second from a second PDU of their site")
     command.add_argument("--bmc", action="store_true", help="every node has a Redfish BMC, which is tried before its outlets")
     command.add_argument("--no-grants", action="store_true", help="ignore the topology's grant volumes")
+    command.add_argument("--multipath", metavar="all|LUN,...", help="these LUNs get fixed portals on two fabrics; implies --full")
     command.add_argument("--default-timeouts", action="store_true", help="ignore the topology's shutdown timeouts")
     command.add_argument("--instance-sectors", action="store_true", help="each boot of a guest also writes to its own sector")
     command.add_argument("--node-mib", type=int,

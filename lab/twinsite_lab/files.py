@@ -4,7 +4,7 @@ import secrets
 import shlex
 import uuid
 
-from . import addresses, bmc, real_guest, root, witness
+from . import addresses, bmc, multipath, real_guest, root, witness
 from . import pdu as pdus
 from .cache import locked
 from .layout import CACHE, GUEST_OFFSET, OWN_DISK, POOL_DISK, SOURCE, STATE, STOCK, LabError, device_of
@@ -93,9 +93,19 @@ def guest_disk(lun, volume):
     """Through iSCSI, or, where the LUN has no target, the mirror's device of the guest's own host."""
     if "target" not in lun:
         return {"DISK_TYPE": "block", "SOURCE": f"dev='{volume.device}'>"}
+    if multipath.has_portals(lun):
+        return {"DISK_TYPE": "block", "SOURCE": f"dev='{multipath.device(lun['target']['iqn'], volume.number)}'>"}
     target, address = lun["target"], lun["address"]["ip"]
     return {"DISK_TYPE": "network", "SOURCE": f"protocol='iscsi' name='{target['iqn']}/{volume.number}'>"
             f"<host name='{address}' port='3260'/>"}  # fmt: skip
+
+
+def domain_xml(name: str, memory_mib: int, disk: dict[str, object]) -> str:
+    values = {"NAME": name, "UUID": uuid.uuid5(NAMES, name), "MEMORY": memory_mib, "ODD_KIB": memory_mib * 1024 + 8, **disk}
+    text = (SOURCE / "config" / "guest.xml.in").read_text()
+    for key, value in values.items():
+        text = text.replace(f"@{key}@", str(value))
+    return text
 
 
 def guest_xml(layout, name, real):
@@ -104,14 +114,10 @@ def guest_xml(layout, name, real):
     memory_mib = real.memory_mib if is_real else SMALL_GUEST_MIB if layout.node_mib else vm["memory_mib"]
     disk = vm["luns"][0]
     lun = layout.luns[disk.split("/")[0]]
-    values = {
-        "NAME": name, "UUID": uuid.uuid5(NAMES, name), "MEMORY": memory_mib, **guest_disk(lun, layout.volumes[disk]),
+    text = domain_xml(name, memory_mib, {
+        **guest_disk(lun, layout.volumes[disk]),
         "OFFSET": GUEST_OFFSET * (guests_on(layout, disk).index(name) + 1), "SIZE": GUEST_OFFSET,
-        "ODD_KIB": memory_mib * 1024 + 8,
-    }  # fmt: skip
-    text = (SOURCE / "config" / "guest.xml.in").read_text()
-    for key, value in values.items():
-        text = text.replace(f"@{key}@", str(value))
+    })  # fmt: skip
     return real.adapt(text, layout, name) if is_real else text
 
 
@@ -155,6 +161,9 @@ def lay_out_etc(layout, twinsite, empty, real=None):
     key.chmod(0o400)
     write(etc / "twinsite" / "grant.key", secrets.token_hex(32) + "\n", 0o600)
     write(etc / "drbd.d" / "twinsite.res", render(twinsite, layout, "drbd"))
+    if any(map(multipath.has_portals, layout.luns.values())):
+        for kind, path in multipath.HOST_FILES.items():
+            write(etc / path, render(twinsite, layout, kind))
 
 
 def lay_out_nodes(layout):

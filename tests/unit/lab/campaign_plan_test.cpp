@@ -22,6 +22,7 @@ SitePlan two_sites(bool witness) {
     plan.witness = witness;
     plan.arbitrated = witness;
     plan.grants = witness;
+    plan.luns.at("red").multipath = witness;
     return plan;
 }
 
@@ -55,7 +56,8 @@ TEST(CampaignPlan, every_kind_is_played_and_only_where_it_can_happen) {
         }
         EXPECT_EQ(played.contains("witness-cut"), witness);
         EXPECT_EQ(played.contains("false-confirm"), plan.grants);
-        EXPECT_EQ(played.size(), fault_kinds().size() - (witness ? 0 : 10));
+        EXPECT_EQ(played.contains("fabric-cut"), plan.luns.at("red").multipath);
+        EXPECT_EQ(played.size(), fault_kinds().size() - (witness ? 0 : 15));
     }
 }
 
