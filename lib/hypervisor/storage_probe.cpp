@@ -1,6 +1,5 @@
 #include "lib/hypervisor/outgoing_connections.hpp"
 
-#include <twinsite/base/bounded.hpp>
 #include <twinsite/base/deadline.hpp>
 #include <twinsite/base/handle.hpp>
 #include <twinsite/base/result.hpp>
@@ -9,12 +8,10 @@
 #include <twinsite/hypervisor/storage_probe.hpp>
 #include <twinsite/initiator/connection.hpp>
 #include <twinsite/initiator/session.hpp>
+#include <twinsite/probe/path.hpp>
 
-#include <fcntl.h>
 #include <fmt/format.h>
-#include <unistd.h>
 
-#include <cerrno>
 #include <map>
 #include <set>
 #include <vector>
@@ -52,19 +49,6 @@ Status connect_to_any(Host& host, const Ports& ports, Clock& clock, const Deadli
     return last;
 }
 
-/// A server that is gone may keep an open() for ever.
-Status probe_path(const Clock& clock, const Disk& disk, const Deadline& deadline) {
-    const int flags = O_NONBLOCK | O_CLOEXEC | (disk.read_only ? O_RDONLY : O_RDWR);
-    return bounded<void>(clock, deadline, disk.source, [path = disk.source, flags]() -> Status {
-        const FileDescriptor file(::open(path.c_str(), flags));
-        // What root may not open, qemu's user may: NFS with root_squash, FUSE without allow_root.
-        if (!file.valid() && errno != EACCES && errno != EPERM) {
-            return fail(error_from_errno(errno, path));
-        }
-        return {};
-    });
-}
-
 /// As the guest will. Success without looking when libiscsi is not installed.
 Status log_in(const Definition& definition, const Disk& disk, const Host& host, Clock& clock,
               const Deadline& deadline) {
@@ -93,7 +77,7 @@ Status log_in(const Definition& definition, const Disk& disk, const Host& host, 
 Status SystemStorageProbe::probe(const Definition& definition, const Disk& disk,
                                  const Deadline& deadline) {
     if (disk.kind == DiskKind::file || disk.kind == DiskKind::block) {
-        return probe_path(clock_, disk, deadline);
+        return probe::check_usable(disk.source, !disk.read_only, deadline.left(clock_));
     }
     Status last;
     auto hosts_left = static_cast<int>(disk.hosts.size());
@@ -118,6 +102,10 @@ Status SystemStorageProbe::probe(const Definition& definition, const Disk& disk,
 Result<std::optional<Milliseconds>> SystemStorageProbe::silence(const Definition& definition,
                                                                 pid_t guest) {
     return iscsi_silence(iscsi_ports(definition), guest);
+}
+
+Status SystemStorageProbe::read_path(const std::string& path, const Deadline& deadline) {
+    return probe::check_responsive(path, deadline.left(clock_));
 }
 
 std::vector<std::uint16_t> iscsi_ports(const Definition& definition) {

@@ -31,6 +31,11 @@ public:
     /// has no connection. Costs no packet. Errors: the process cannot be looked at.
     virtual Result<std::optional<Milliseconds>> silence(const Definition& definition,
                                                         pid_t guest) = 0;
+
+    /// Whether a file or block device that a running guest uses still completes I/O.
+    virtual Status read_path(const std::string& /*path*/, const Deadline& /*deadline*/) {
+        return {};
+    }
 };
 
 /// The port of each iSCSI disk that the guest cannot do without.
@@ -40,7 +45,7 @@ std::vector<std::uint16_t> iscsi_ports(const Definition& definition);
 Result<std::optional<Milliseconds>> iscsi_silence(const std::vector<std::uint16_t>& ports,
                                                   pid_t guest);
 
-/// Files and block devices: they can be opened, or are there and refuse only us. iSCSI: a login as
+/// Files and block devices: they can be read, or are there and refuse only us. iSCSI: a login as
 /// the guest would do it, and the LUN is ready; without libiscsi, or with CHAP, the portal accepts
 /// a connection. Other network disks: one of the hosts accepts a connection.
 class SystemStorageProbe final : public StorageProbe {
@@ -49,6 +54,7 @@ public:
         : clock_(clock) {}
     Status probe(const Definition& definition, const Disk& disk, const Deadline& deadline) override;
     Result<std::optional<Milliseconds>> silence(const Definition& definition, pid_t guest) override;
+    Status read_path(const std::string& path, const Deadline& deadline) override;
 
 private:
     Clock& clock_;
