@@ -30,6 +30,22 @@ bool names_a_process(const std::filesystem::path& pid_file) {
     return pid && std::filesystem::exists("/proc/" + std::to_string(*pid), error);
 }
 
+/// libvirt leaves a status file behind if it is not running when the guest ends.
+bool names_a_xen_domain(const std::filesystem::path& status_file) {
+    constexpr std::string_view key = "<domain type='xen' id='";
+    const std::string text = read_file(status_file).value_or("");
+    const std::size_t at = text.find(key);
+    if (at == std::string::npos) {
+        return false;
+    }
+    const std::size_t id = at + key.size();
+    const std::string disk = "vbd-" + text.substr(id, text.find('\'', id) - id) + "-";
+    bool found = false;
+    return !visit_files("/sys/bus/xen-backend/devices", [&](const std::filesystem::path& device) {
+        found |= device.filename().string().starts_with(disk);
+    }) || found;
+}
+
 } // namespace
 
 Status LocalActivity::mark(std::string_view name, bool active) const {
@@ -99,7 +115,13 @@ Activity LocalActivity::read(const std::filesystem::path& pid_files) const {
             activity.vms.insert(file.stem().string());
         }
     };
-    activity.known = visit_files(directory(), add_mark) && visit_files(pid_files, add_domain);
+    const auto add_xen_domain = [&](const std::filesystem::path& file) {
+        if (file.extension() == ".xml" && names_a_xen_domain(file)) {
+            activity.vms.insert(file.stem().string());
+        }
+    };
+    activity.known = visit_files(directory(), add_mark) && visit_files(pid_files, add_domain) &&
+                     visit_files(pid_files.parent_path() / "libxl", add_xen_domain);
     return activity;
 }
 
