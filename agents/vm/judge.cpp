@@ -136,9 +136,37 @@ Judgement judge_process(const Observation& seen) {
     return {};
 }
 
+Judgement judge_xen_domain(const Observation& seen) {
+    const hypervisor::GuestProcess& guest = seen.guest_process;
+    const bool managed = seen.daemon == Answer::present && seen.domain.active();
+    if (managed && (seen.domain.state != DomainState::running || guest.state == 'R')) {
+        return judge_domain(seen);
+    }
+    const std::string name = fmt::format("Xen domain {}", guest.xen_id);
+    if (guest.state != 'R' && !guest.stopped()) {
+        return {Verdict::settling, name + " has shut down or crashed, but still exists"};
+    }
+    if (managed) {
+        return {
+            Verdict::degraded,
+            fmt::format("paused outside libvirt; run \"xl unpause {}\" to continue", guest.xen_id)};
+    }
+    if (seen.daemon == Answer::silent) {
+        return {Verdict::degraded,
+                fmt::format("{} is {}, but {}", name, guest.stopped() ? "paused" : "running",
+                            seen.daemon_error)};
+    }
+    // libvirt may have completed a reboot between the two queries.
+    return {seen.daemon == Answer::present ? Verdict::settling : Verdict::failed,
+            "libvirt does not list the guest as active, but it exists as " + name};
+}
+
 } // namespace
 
 Judgement judge(const Observation& seen) {
+    if (seen.process == Answer::present && seen.guest_process.is_xen_domain()) {
+        return judge_xen_domain(seen);
+    }
     switch (seen.daemon) {
     case Answer::present:
         return judge_domain(seen);

@@ -146,6 +146,24 @@ unsigned default_migration_connections(const Settings& settings) {
     return parallel ? 2U : 1U;
 }
 
+/// Not an error for other actions: the guest runs well until it is migrated.
+Status validate_for_xen(const MigrationSettings& migration) {
+    for (const auto& [name, used] : {std::pair{"migration_speed", migration.bandwidth_mib > 0},
+                                     {"migration_downtime", migration.downtime_ms > 0},
+                                     {"migration_connections", migration.connections > 1},
+                                     {"migration_compression", !migration.compression.empty()},
+                                     {"migration_tls", migration.tls},
+                                     {"migration_auto_converge", migration.auto_converge},
+                                     {"migration_postcopy", migration.post_copy},
+                                     {"migration_unsafe", migration.unsafe}}) {
+        if (used) {
+            return fail(ErrorKind::invalid_config,
+                        fmt::format("parameter {} is not supported by libvirt's Xen driver", name));
+        }
+    }
+    return {};
+}
+
 MigrationRoute route_of(const MigrationSettings& migration) {
     return {migration.transport, migration.user, migration.network_suffix};
 }
@@ -211,6 +229,9 @@ Result<Settings> read_settings(const ocf::Request& request) {
     }
     if (auto checked = check(settings); !checked && !lenient) {
         return fail(checked.error());
+    }
+    if (request.action == "validate-all" && settings.hypervisor.starts_with("xen")) {
+        TRY(validate_for_xen(settings.migration));
     }
     return settings;
 }

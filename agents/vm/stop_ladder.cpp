@@ -51,12 +51,13 @@ Milliseconds turn_of(const StopSchedule& schedule, std::size_t index) {
 
 StopStep ask_running(const StopSchedule& schedule, const StopProgress& progress,
                      const Observation& seen) {
-    const bool more = progress.modes_tried < schedule.modes.size();
+    // libvirt cannot resume a guest that xl has paused.
+    const bool paused = seen.guest_process.is_xen_domain() && seen.guest_process.stopped();
+    const bool more = !paused && progress.modes_tried < schedule.modes.size();
     if (more && (!progress.asked || progress.elapsed >= turn_of(schedule, progress.modes_tried))) {
         return StopStep::ask;
     }
-    const bool none_offered = progress.modes_not_offered == schedule.modes.size();
-    if (none_offered && !progress.asked_automatically) {
+    if (!progress.asked && !progress.asked_automatically) {
         return StopStep::ask_automatically;
     }
     // Nobody in there to wait for.
@@ -108,6 +109,19 @@ StopStep on_domain(const StopSchedule& schedule, const StopProgress& progress,
     return StopStep::wait;
 }
 
+/// Xen can ask the guest without libvirt. A paused guest may be running on another host.
+StopStep on_xen_domain(const StopSchedule& schedule, const StopProgress& progress,
+                       const Observation& seen) {
+    if (seen.guest_process.state != 'R' || progress.destroying_since || progress.disks_gone ||
+        progress.elapsed >= schedule.destroy_from) {
+        return StopStep::kill_process;
+    }
+    if (progress.asked) {
+        return StopStep::wait;
+    }
+    return progress.asked_automatically ? StopStep::kill_process : StopStep::ask_automatically;
+}
+
 } // namespace
 
 StopSchedule schedule_stop(const StopWishes& wishes, Milliseconds available) {
@@ -142,6 +156,9 @@ StopStep next_stop_step(const StopSchedule& schedule, const StopProgress& progre
     }
     if (seen.process != Answer::present) {
         return StopStep::wait; // silence all around: the end will say so
+    }
+    if (seen.guest_process.is_xen_domain()) {
+        return on_xen_domain(schedule, progress, seen);
     }
     // The daemon may come back, and only it can ask the guest; half of the guest's time for that.
     const bool patient = seen.daemon == Answer::silent && !progress.destroying_since &&

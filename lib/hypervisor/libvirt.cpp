@@ -1,8 +1,10 @@
 #include "lib/hypervisor/libvirt_implementation.hpp"
+#include "lib/hypervisor/libvirt_xen.hpp"
 #include "lib/hypervisor/resource_mark.hpp"
 
 #include <twinsite/base/file.hpp>
 #include <twinsite/hypervisor/libvirt.hpp>
+#include <twinsite/hypervisor/xen_domains.hpp>
 
 #include <fmt/format.h>
 #include <libvirt/virterror.h>
@@ -79,6 +81,9 @@ Result<DomainView> view_of(virDomainPtr domain) {
     }
     if (view.state == DomainState::shut_off) {
         view.detail = shut_off_detail(reason);
+        if (is_xen(virDomainGetConnect(domain))) {
+            TRY(detect_xen_transition(domain, reason, view));
+        }
     }
     return view;
 }
@@ -152,8 +157,8 @@ private:
 };
 
 /// SCHEME[+TRANSPORT]:[//[USER@]HOST[:PORT]]/PATH, of this host also when mistyped elsewhere.
-bool is_local_qemu(std::string_view uri) {
-    if (uri.substr(0, uri.find_first_of("+:")) != "qemu") {
+bool is_local_driver(std::string_view uri, std::string_view driver) {
+    if (uri.substr(0, uri.find_first_of("+:")) != driver) {
         return false;
     }
     const auto begin = uri.find("://");
@@ -168,7 +173,15 @@ bool is_local_qemu(std::string_view uri) {
     return host.empty() || host == "localhost" || host == "127.0.0.1" || host == "[::1]";
 }
 
+bool is_local_qemu(std::string_view uri) {
+    return is_local_driver(uri, "qemu");
+}
+
 } // namespace
+
+bool is_local_xen(std::string_view uri) {
+    return is_local_driver(uri, "xen");
+}
 
 Libvirt::Libvirt(std::string uri, Clock& clock)
     : implementation_(std::make_unique<Implementation>(std::move(uri), clock)) {}

@@ -1,4 +1,5 @@
 #include "lib/hypervisor/libvirt_implementation.hpp"
+#include "lib/hypervisor/libvirt_xen.hpp"
 #include "lib/hypervisor/outgoing_connections.hpp"
 #include "lib/hypervisor/typed_parameters.hpp"
 
@@ -40,8 +41,11 @@ bool is_qemu(virConnectPtr connection) {
 }
 
 Status transfer(virConnectPtr connection, const DomainIdentity& identity,
-                const MigrationRequest& request) {
+                MigrationRequest request) {
     const auto domain = TRY(look_up(connection, identity));
+    if (is_xen(connection)) {
+        request.migration_uri = xen_migration_uri(request);
+    }
     TypedParameters parameters;
     fill(parameters, request);
     if (virDomainMigrateToURI3(domain.get(), request.daemon_uri.c_str(), parameters.get(),

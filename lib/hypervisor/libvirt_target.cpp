@@ -1,4 +1,5 @@
 #include "lib/hypervisor/libvirt_implementation.hpp"
+#include "lib/hypervisor/libvirt_xen.hpp"
 
 #include <twinsite/xml/document.hpp>
 
@@ -111,6 +112,9 @@ Result<bool> destroy_if_active(virConnectPtr connection, const DomainIdentity& i
 } // namespace
 
 Result<HostResources> resources_of(virConnectPtr connection) {
+    if (is_xen(connection)) {
+        return xen_resources(connection);
+    }
     int count = 0;
     if (virNodeGetMemoryStats(connection, VIR_NODE_MEMORY_STATS_ALL_CELLS, nullptr, &count, 0) !=
             0 ||
