@@ -150,6 +150,8 @@ void add_init_command(Command& root) {
     option("--site", "SITE=HOST,...", request.sites, "A site and its hosts; once for each site");
     option("--lun-ip", "SITE=IP", request.lun_ips,
            "An unused address in the storage network for the site's LUN");
+    option("--portal-network", "CIDR,...", request.portal_networks,
+           "Instead of --lun-ip: the networks of one fabric for multipath LUNs; once or twice");
     option("--pdu", "SITE=ADDRESS,...", request.pdus, "The PDUs of a site");
     option("--outlet", "HOST=OUTLET,...", request.outlets,
            "All outlets that feed a host; ADDRESS:OUTLET if its site has several PDUs");

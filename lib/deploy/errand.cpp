@@ -228,6 +228,7 @@ NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Interface, name, bridge, addresses, alternati
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(StoragePool, name, free_mib)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Inventory, cpus, kvm, lacks_qemu_iscsi, lacks_tgt, interfaces,
                                    interface_error, pools, pool_error)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(XenReport, dom0, dom0_mib, saves_domains, default_uri, error)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(TlsFile, path, present, foreign, pem)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(TlsIdentity, key, certificate)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(TlsCredentials, service, authority, server, client, key_group)
@@ -245,7 +246,7 @@ NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(NodeReport, name, system, versions, time_ms, 
                                    watchdog, cluster_runs, sample_cluster, cluster, cluster_error,
                                    connected, qdevice_certificates, disks, mirrors, reach,
                                    migration_error, differing, inventory, libvirt, protocol, files,
-                                   generations)
+                                   generations, xen)
 
 std::string to_text(const Errand& errand, std::string_view version) {
     Json json{{"twinsite", protocol_1_version},
@@ -301,11 +302,8 @@ Result<Answer> parse_answer(std::string_view text) {
                             : static_cast<ErrorKind>(kind - error_kinds.begin()),
                         error.at("message"));
         }
-        Json report{{"inventory", Inventory()},
-                    {"libvirt", LibvirtReport()},
-                    {"protocol", 1},
-                    {"files", Json::object()},
-                    {"generations", ""}};
+        Json report{{"inventory", Inventory()}, {"libvirt", LibvirtReport()}, {"protocol", 1},
+                    {"files", Json::object()},  {"generations", ""},          {"xen", XenReport()}};
         report.update(json.at("report")); // earlier releases lack these
         report["protocol"] = std::min(report["protocol"].get<int>(), newest_protocol);
         return Answer{

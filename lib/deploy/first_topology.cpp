@@ -17,6 +17,7 @@ constexpr std::int64_t reserved_volume_mib = 16;
 /// Less than this is the remainder of a volume group that the operating system fills.
 constexpr std::int64_t smallest_pool_mib = 64;
 constexpr std::int64_t first_mirror_port = 7789;
+constexpr std::int64_t xen_overhead_mib = 128;
 
 template <typename... Arguments>
 auto unsuitable(fmt::format_string<Arguments...> format, Arguments&&... arguments) {
@@ -40,7 +41,7 @@ Status check_new_host(const site::Topology& topology, const site::Node& node,
                           report.cluster);
     }
     TRY(check_membership(topology, report));
-    for (const std::string* error : {&host.interface_error, &host.pool_error}) {
+    for (const std::string* error : {&host.interface_error, &host.pool_error, &report.xen.error}) {
         if (!error->empty()) {
             return unsuitable("{}", *error);
         }
@@ -69,7 +70,8 @@ Status assign_roles(site::Node& node, const NodeReport& report, bool choose_pool
         std::ranges::transform(pools, std::back_inserter(known), &StoragePool::name);
         return unsuitable("{}", no_such("volume group or thin pool", node.pool, known));
     }
-    node.compute = report.versions.contains("libvirt") && report.versions.contains("QEMU");
+    node.compute = report.versions.contains("libvirt") &&
+                   (report.xen.dom0 || report.versions.contains("QEMU"));
     if (!node.compute && !node.storage) {
         return unsuitable("it can neither run VMs nor store them: install libvirt-daemon-system "
                           "and qemu-system-x86, or create a volume group");
@@ -78,6 +80,9 @@ Status assign_roles(site::Node& node, const NodeReport& report, bool choose_pool
         node.memory_mib = report.memory_mib;
         node.reserve_mib =
             std::clamp<std::int64_t>(2048, node.memory_mib / 16, node.memory_mib / 4);
+        if (report.xen.dom0_mib > 0) { // Xen itself needs memory, too
+            node.reserve_mib = report.xen.dom0_mib + node.memory_mib / 32 + xen_overhead_mib;
+        }
         node.cpus = report.inventory.cpus;
     }
     return {};
@@ -160,26 +165,51 @@ Result<const site::Node*> replica_host(const site::Topology& topology, const Rep
     return best;
 }
 
-Status add_first_replica(site::Lun& lun, const site::Node& node, const NodeReport& report) {
+/// FABRIC: one network, or several that are routed to each other.
+Result<std::string> address_in_fabric(const site::Node& node, const Inventory& host,
+                                      const std::string& fabric) {
+    for (const std::string& network : split(fabric, ", ")) {
+        if (const auto address = address_within(host, network)) {
+            return address->ip;
+        }
+    }
+    return unsuitable("{} has no address in {}: correct --portal-network", node.name,
+                      printable(fabric));
+}
+
+Status place_floating_address(site::Lun& lun, const site::Node& node, const NodeReport& report) {
     const auto address = address_next_to(report.inventory, lun.address.ip);
     if (!address) {
         return unsuitable("{} has no interface in the network of {}: --lun-ip must be in a network "
                           "that spans both sites",
                           node.name, lun.address.ip);
     }
+    if (lun.replicas().empty()) {
+        lun.address.prefix = address->prefix;
+        lun.address.nic = address->interface;
+    } else if (lun.address.nic != address->interface) {
+        lun.address.nic.clear(); // each node uses the interface of its route
+    }
+    return {};
+}
+
+Status add_first_replica(site::Lun& lun, const site::Node& node, const NodeReport& report,
+                         const std::vector<std::string>& fabrics) {
+    TRY(fabrics.empty() ? place_floating_address(lun, node, report) : Status());
+    lun.target.portals.resize(fabrics.size());
+    for (std::size_t i = 0; i < fabrics.size(); ++i) {
+        lun.target.portals[i][node.name] =
+            TRY(address_in_fabric(node, report.inventory, fabrics[i]));
+    }
     const auto module = report.versions.find("DRBD");
     const std::string drbd =
         module != report.versions.end() && module->second.starts_with("9.") ? "9" : "8.4";
     site::Volume& volume = lun.volumes.front();
     if (volume.replicas.empty()) {
-        lun.address.prefix = address->prefix;
-        lun.address.nic = address->interface;
         lun.mirror.drbd = drbd;
     } else if (lun.mirror.drbd != drbd) {
         return unsuitable("{} has DRBD {} and {} has DRBD {}: install the same version on both",
                           volume.replicas.front().node, lun.mirror.drbd, node.name, drbd);
-    } else if (lun.address.nic != address->interface) {
-        lun.address.nic.clear(); // each node uses the interface of its route
     }
     volume.replicas.push_back(
         {node.name, fmt::format("/dev/{}/{}_{}", node.pool.substr(0, node.pool.find('/')), lun.name,
@@ -187,7 +217,8 @@ Status add_first_replica(site::Lun& lun, const site::Node& node, const NodeRepor
     return {};
 }
 
-Status complete_luns(site::Topology& topology, const Reports& reports) {
+Status complete_luns(site::Topology& topology, const Reports& reports,
+                     const std::vector<std::string>& fabrics) {
     std::int64_t index = 0;
     for (site::Lun& lun : topology.luns) {
         lun.volumes = {{.name = "reserved",
@@ -195,6 +226,7 @@ Status complete_luns(site::Topology& topology, const Reports& reports) {
                         .device = fmt::format("/dev/drbd{}", index),
                         .replicas = {}}};
         lun.target.grant_volume = lun.volumes.front().name;
+        lun.target.grant_port += fabrics.empty() ? 0 : index; // the LUNs share their portals
         lun.mirror.port = first_mirror_port + index++;
         lun.mirror.secret_file = mirror_secret_file;
         // The prefix of the names that LIO's own tools generate.
@@ -203,9 +235,33 @@ Status complete_luns(site::Topology& topology, const Reports& reports) {
         std::ranges::replace(lun.target.iqn, '_', '-');
         for (const std::string& site : topology.sites) {
             const site::Node* node = TRY(replica_host(topology, reports, site));
-            TRY(add_first_replica(lun, *node, reports.at(node->name)));
+            TRY(add_first_replica(lun, *node, reports.at(node->name), fabrics));
         }
     }
+    return {};
+}
+
+Status choose_hypervisor(site::Topology& topology, const Reports& reports, bool multipath) {
+    std::vector<std::string> xen;
+    std::vector<std::string> others;
+    for (const site::Node& node : topology.nodes) {
+        if (node.compute) {
+            (reports.at(node.name).xen.dom0 ? xen : others).push_back(node.name);
+        }
+    }
+    if (xen.empty()) {
+        return {};
+    }
+    if (!others.empty()) {
+        return unsuitable(
+            "Xen runs on {}, but not on {}: all compute hosts need the same hypervisor",
+            join(xen, ", "), join(others, ", "));
+    }
+    if (!multipath) {
+        return unsuitable("Xen guests need multipath LUNs: replace --lun-ip with --portal-network "
+                          "CIDR, the storage network");
+    }
+    topology.hypervisor = "xen";
     return {};
 }
 
@@ -214,6 +270,13 @@ Status complete_luns(site::Topology& topology, const Reports& reports) {
 Result<site::Topology> complete_topology(site::Topology topology, const Reports& reports,
                                          const ResolvedNames& resolved,
                                          const std::vector<std::string>& cluster_networks) {
+    return complete_topology(std::move(topology), reports, resolved, cluster_networks, {});
+}
+
+Result<site::Topology> complete_topology(site::Topology topology, const Reports& reports,
+                                         const ResolvedNames& resolved,
+                                         const std::vector<std::string>& cluster_networks,
+                                         const std::vector<std::string>& portal_networks) {
     std::set<std::string> sites_with_pool;
     for (const site::Node& node : topology.nodes) {
         if (!node.pool.empty()) {
@@ -230,16 +293,20 @@ Result<site::Topology> complete_topology(site::Topology topology, const Reports&
         if (!done) {
             return fail(done.error().in(node.name));
         }
-        if (const auto storage =
-                address_next_to(report.inventory, topology.luns.front().address.ip)) {
+        if (!portal_networks.empty()) {
+            node.storage_address =
+                address_in_fabric(node, report.inventory, portal_networks.front()).value_or("");
+        } else if (const auto storage =
+                       address_next_to(report.inventory, topology.luns.front().address.ip)) {
             node.storage_address = storage->ip;
         }
     }
     if (cluster_networks.empty()) {
         add_storage_link(topology);
     }
-    TRY(complete_luns(topology, reports));
-    topology.migration.encrypt = true;
+    TRY(choose_hypervisor(topology, reports, !portal_networks.empty()));
+    TRY(complete_luns(topology, reports, portal_networks));
+    topology.migration.encrypt = !topology.xen();
     return topology;
 }
 

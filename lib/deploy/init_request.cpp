@@ -148,16 +148,32 @@ Status add_requested_power(site::Topology& topology, const InitRequest& request)
 
 Status add_requested_luns(site::Topology& topology, const InitRequest& request) {
     auto ips = TRY(parse_assignments({"--lun-ip", "SITE", "IP"}, request.lun_ips, topology));
+    if (!ips.empty() && !request.portal_networks.empty()) {
+        return bad_option("--lun-ip and --portal-network are mutually exclusive");
+    }
     for (const std::string& site : topology.sites) {
+        site::Lun& lun = topology.luns.emplace_back();
+        lun.name = lun.home = site;
+        if (!request.portal_networks.empty()) {
+            continue;
+        }
         if (ips[site].empty()) {
             return bad_option(
                 "--lun-ip {}=IP is required: an unused address in the storage network", site);
         }
-        site::Lun& lun = topology.luns.emplace_back();
-        lun.name = lun.home = site;
         lun.address.ip = ips[site].front();
         if (packed_ip(lun.address.ip).empty()) {
             return bad_option("--lun-ip: \"{}\" is not an IP address", printable(lun.address.ip));
+        }
+    }
+    return {};
+}
+
+Status check_network_option(std::string_view option, const OptionValues& networks) {
+    for (const std::string& network : networks) {
+        if (!subnet_contains(network, network.substr(0, network.find('/')))) {
+            return bad_option("{} expects a network like 192.0.2.0/24, not \"{}\"", option,
+                              printable(network));
         }
     }
     return {};
@@ -202,11 +218,9 @@ Result<site::Topology> requested_topology(const InitRequest& request) {
     for (site::Node& node : topology.nodes) {
         node.pool = join(pools[node.name], "");
     }
-    for (const std::string& network : request.cluster_networks) {
-        if (!subnet_contains(network, network.substr(0, network.find('/')))) {
-            return bad_option("--cluster-network expects a network like 192.0.2.0/24, not \"{}\"",
-                              printable(network));
-        }
+    TRY(check_network_option("--cluster-network", request.cluster_networks));
+    for (const std::string& fabric : request.portal_networks) {
+        TRY(check_network_option("--portal-network", split(fabric, ", ")));
     }
     return topology;
 }

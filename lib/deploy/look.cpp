@@ -2,6 +2,7 @@
 
 #include "lib/deploy/corosync_settings.hpp"
 #include "lib/deploy/host_probe.hpp"
+#include "lib/deploy/xen_host.hpp"
 
 #include <twinsite/base/bounded.hpp>
 #include <twinsite/base/file.hpp>
@@ -342,6 +343,9 @@ NodeReport look(const Questions& questions, process::CommandRunner& runner, Cloc
     report.migration_error = try_hypervisors(questions.hypervisors, runner, clock);
     if (questions.inventory) {
         report.inventory = take_inventory(questions.pools, runner, clock);
+    }
+    if (questions.versions) {
+        probe_xen(report, runner, clock);
     }
     if (questions.libvirt) {
         report.libvirt = probe_libvirt(runner, clock);

@@ -1,4 +1,5 @@
 #include "lib/deploy/disks.hpp"
+#include "lib/deploy/xen_host.hpp"
 
 #include <twinsite/base/text.hpp>
 #include <twinsite/base/vm_conventions.hpp>
@@ -36,7 +37,7 @@ std::vector<std::string> programs_for(const Topology& topology, const Node& node
         names.emplace_back("DRBD");
     }
     if (node.compute) {
-        names.insert(names.end(), {"libvirt", "QEMU"});
+        names.insert(names.end(), {"libvirt", topology.xen() ? "Xen" : "QEMU"});
     }
     return names;
 }
@@ -243,7 +244,8 @@ Questions questions_for(const Topology& topology, const Node& node) {
     const MigrationRoute route{migration.transport, migration.user, migration.network_suffix};
     for (const Node& other : topology.nodes) {
         if (other.name != node.name && node.compute && other.compute) {
-            questions.hypervisors.push_back(route.uri("qemu", other.name, "/system"));
+            questions.hypervisors.push_back(
+                route.uri(topology.xen() ? "xen" : "qemu", other.name, "/system"));
         }
     }
     questions.addresses = required_addresses(topology, node);
@@ -274,6 +276,7 @@ std::vector<Check> preflight(const Topology& topology, const Reports& reports, s
                            " does not exist: load its module and add it to /etc/modules; use "
                            "softdog if there is no hardware watchdog"});
         }
+        std::ranges::move(check_xen_host(topology, node, report), std::back_inserter(checks));
         check_cluster(topology, node, report, checks);
         check_disks(topology, node, report, named, checks);
         check_network(node, report, checks);

@@ -158,6 +158,9 @@ void report_new_hosts(Environment& env, const site::Topology& topology,
                         {bridges.empty() ? "-" : join(bridges, ",")}});
     }
     env.reporter.note(join(table_lines(rows, false), "\n"));
+    if (topology.xen()) {
+        env.reporter.note("The hosts run Xen, which migrates a guest's memory without encryption.");
+    }
 }
 
 } // namespace
@@ -174,8 +177,9 @@ Result<Plan> plan(Environment& env, const InitRequest& request) {
     const auto hosts = TRY(or_bad_request(topology_from_options(request)));
     const auto requested = TRY(with_witness(env, hosts, request.witness));
     const auto reports = TRY(probe_new_hosts(env, requested));
-    const auto topology = deploy::complete_topology(
-        requested, reports, resolve_host_names(env, requested), request.cluster_networks);
+    const auto topology =
+        deploy::complete_topology(requested, reports, resolve_host_names(env, requested),
+                                  request.cluster_networks, request.portal_networks);
     if (!topology) {
         const Error& error = topology.error();
         return error.kind == ErrorKind::invalid_config ? bad_request(error) : fail(error);
