@@ -7,6 +7,7 @@
 #include <twinsite/cluster/configuration.hpp>
 #include <twinsite/site/domain_edit.hpp>
 #include <twinsite/site/host_capabilities.hpp>
+#include <twinsite/site/xen.hpp>
 
 #include <fmt/format.h>
 
@@ -21,9 +22,8 @@ constexpr Milliseconds libvirt_timeout{300000};
 constexpr Milliseconds libvirt_ssh_timeout = libvirt_timeout + Milliseconds(30000);
 
 deploy::Errand libvirt_request(const char* program, std::vector<std::string> argv,
-                               std::string input = {}) {
-    argv.insert(argv.begin(),
-                {"env", "LC_ALL=C.UTF-8", "LANGUAGE=", program, "--connect", "qemu:///system"});
+                               std::string input = {}, const std::string& uri = "qemu:///system") {
+    argv.insert(argv.begin(), {"env", "LC_ALL=C.UTF-8", "LANGUAGE=", program, "--connect", uri});
     deploy::Errand request;
     request.run = {.argv = std::move(argv), .input = std::move(input), .timeout = libvirt_timeout};
     return request;
@@ -62,7 +62,8 @@ Result<std::map<std::string, site::Xml>> xml_from_compute_hosts(Environment& env
                                                                 std::vector<std::string> argv) {
     std::map<std::string, site::Xml> documents;
     for (const auto& [host, answer] :
-         ask_compute_hosts(env, topology, libvirt_request("virsh", std::move(argv)))) {
+         ask_compute_hosts(env, topology,
+                           libvirt_request("virsh", std::move(argv), {}, topology.libvirt_uri()))) {
         documents[host] = TRY(libvirt_reply(host, answer).and_then(cluster::parse_xml));
     }
     return documents;
@@ -190,12 +191,57 @@ Status define_chap_secret(Environment& env, const site::Topology& topology, cons
     return {};
 }
 
+/// Neither is a dependency of Debian's Xen packages.
+Status check_xen_boot_files(Environment& env, const site::Topology& topology,
+                            const site::Xml& domain) {
+    const site::Xml* kernel = domain.child("os")->child("kernel");
+    deploy::Errand request;
+    request.run = {
+        {"test", "-e", kernel == nullptr ? "/usr/libexec/xen-qemu-system-i386" : kernel->text}, {}};
+    for (const auto& [host, answer] : ask_compute_hosts(env, topology, request)) {
+        if (answer && answer->output.exit_code == 1) {
+            return fail(ErrorKind::not_installed,
+                        fmt::format("{} has no {}; install the package {} on every compute host",
+                                    host, request.run->argv.back(),
+                                    kernel == nullptr ? "qemu-system-xen" : "grub-xen-host"));
+        }
+        TRY(libvirt_reply(host, answer).map([](const std::string&) {}));
+    }
+    return {};
+}
+
+Result<DomainFile> generate_xen_domain(Environment& env, const site::Topology& topology,
+                                       const AddVmRequest& add,
+                                       const std::map<std::string, site::Xml>& capabilities) {
+    if (!add.cpu_model.empty()) {
+        return fail(ErrorKind::invalid_config, "--cpu-model does not apply to Xen guests");
+    }
+    const std::string type = TRY(site::common_xen_type(capabilities, add.xen_type));
+    if (type != "hvm" && !add.cdroms.empty()) {
+        return fail(ErrorKind::invalid_config,
+                    "only an HVM guest can boot from --cdrom; use --image");
+    }
+    if (type != "hvm" && add.xen_type.empty()) {
+        env.reporter.warning(fmt::format(
+            "notice: not all hosts support HVM, so {} will be a PV guest", add.vm.name));
+    }
+    site::XenGuest guest{add.vm.name, type, add.memory_mib, std::max<std::int64_t>(add.cpus, 1),
+                         add.bridges};
+    std::erase(guest.bridges, "none");
+    const site::Xml domain = site::xen_domain(guest);
+    TRY(check_xen_boot_files(env, topology, domain));
+    return DomainFile::parse(site::to_text(domain), "the generated domain XML");
+}
+
 } // namespace
 
 Result<DomainFile> generate_domain(Environment& env, const site::Topology& topology,
                                    const AddVmRequest& add) {
     TRY(check_hardware_options(add));
     const auto capabilities = TRY(xml_from_compute_hosts(env, topology, {"capabilities"}));
+    if (topology.xen()) {
+        return generate_xen_domain(env, topology, add, capabilities);
+    }
     const site::Platform platform = TRY(site::common_platform(capabilities));
     const std::string host =
         capabilities.contains(env.node) ? env.node : capabilities.begin()->first;
@@ -219,6 +265,10 @@ Result<DomainFile> generate_domain(Environment& env, const site::Topology& topol
 
 Status check_host_capabilities(Environment& env, const site::Topology& topology,
                                const AddVmRequest& add, site::Xml domain) {
+    if (!add.xen_type.empty() && (!topology.xen() || !add.like.empty() || !add.vm.config.empty())) {
+        return bad_request(
+            "--xen-type requires Xen hosts, and cannot be combined with --like or --config");
+    }
     const bool uefi = add.firmware.starts_with("uefi");
     if (!uefi && add.max_cpus == 0) {
         return {};
@@ -256,7 +306,7 @@ Result<std::vector<site::Finding>> check_host_cpus(Environment& env, const site:
         const site::Xml* given = domain.child("cpu");
         site::Xml cpu = given == nullptr ? site::Xml{} : *given;
         const bool from_host = cpu.has("mode") && cpu.get("mode") != "custom";
-        if (!from_host && cpu.child("model") == nullptr) {
+        if (topology.xen() || (!from_host && cpu.child("model") == nullptr)) {
             continue;
         }
         std::erase_if(cpu.children, [](const site::Xml& part) {

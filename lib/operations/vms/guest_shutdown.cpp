@@ -46,9 +46,10 @@ void collect_monitored(const site::Xml& element, std::string_view node, Recorded
 
 class GuestShutdownRun {
 public:
-    GuestShutdownRun(Environment& env, const GuestShutdown& how)
+    GuestShutdownRun(Environment& env, const GuestShutdown& how, bool xen)
         : env_(env)
-        , how_(how) {}
+        , how_(how)
+        , xen_(xen) {}
 
     Status add(const site::Vm& vm, const site::ClusterState& state) {
         const site::ResourceState* resource = state.resource(site::vm_id(vm.name));
@@ -149,12 +150,13 @@ private:
             return std::ranges::none_of(running_,
                                         [](const auto& guest) { return guest.error.empty(); });
         };
-        auto errors = send({"shutdown", "--mode", "acpi"}, guest_request_timeout,
-                           env_.deadline(guest_request_timeout));
+        auto errors = send({"shutdown", "--mode", xen_ ? "paravirt" : "acpi"},
+                           guest_request_timeout, env_.deadline(guest_request_timeout));
         const Deadline deadline = env_.deadline(timeout_);
         poll_until(env_.clock, env_.deadline(std::min(guest_agent_delay, timeout_ / 2)),
                    guest_poll_interval, none_left);
-        const auto again = send({"shutdown", "--mode", "agent"}, guest_agent_timeout, deadline);
+        const auto again =
+            send({"shutdown", "--mode", xen_ ? "acpi" : "agent"}, guest_agent_timeout, deadline);
         for (RunningGuest& guest : running_) {
             guest.error = again.contains(guest.vm) ? errors[guest.vm] : "";
         }
@@ -263,6 +265,7 @@ private:
 
     Environment& env_;
     const GuestShutdown& how_;
+    bool xen_;
     Milliseconds timeout_{0};
     std::vector<RunningGuest> running_;
     std::vector<std::string> down_;     ///< VMs for Pacemaker to stop
@@ -276,7 +279,7 @@ Status shut_down_guests(Environment& env, const site::Topology& topology,
                         const std::vector<std::string>& vms, const GuestShutdown& how) {
     env.step_had_no_effect = true;
     const auto state = TRY(quick_state(env));
-    GuestShutdownRun shutdown(env, how);
+    GuestShutdownRun shutdown(env, how, topology.xen());
     for (const std::string& name : vms) {
         const site::Vm* vm = TRY(find_vm(topology, name));
         TRY(shutdown.add(*vm, state));

@@ -8,6 +8,7 @@
 #include <twinsite/operations/vm_console.hpp>
 #include <twinsite/site/hardware.hpp>
 #include <twinsite/site/ids.hpp>
+#include <twinsite/site/xen_load.hpp>
 
 #include <fmt/format.h>
 
@@ -195,10 +196,13 @@ Result<Json> vm_load_counters(Environment& env, const std::string& name) {
     const auto topology = TRY(load_topology(env));
     const site::Vm* vm = TRY(find_vm(topology, name));
     const auto domain = TRY(configured_domain(env, *vm, host));
-    const site::Reading reading = site::read_domstats(TRY(env.remote.run_ok(
-        host, {{"virsh", "domstats", "--raw", "--nowait", "--cpu-total", "--balloon", "--block",
-                "--interface", "--", domain.child("name")->text},
-               {}})));
+    const std::vector<std::string> domstats{
+        "virsh",     "domstats", "--raw",       "--nowait", "--cpu-total",
+        "--balloon", "--block",  "--interface", "--",       domain.child("name")->text};
+    const std::string text =
+        TRY(env.remote.run_ok(host, {topology.xen() ? site::xentop_command() : domstats, {}}));
+    const site::Reading reading =
+        topology.xen() ? site::read_xentop(text) : site::read_domstats(text);
     Json counters{{"vm", name}, {"node", host}, {"time_ms", env.unix_time_ms()}};
     for (const auto& [kind, key] : {std::pair("cpu", "cpu_seconds"),
                                     {"memory", "memory_mib"},

@@ -4,6 +4,7 @@
 
 #include <twinsite/site/addition.hpp>
 #include <twinsite/site/domain_edit.hpp>
+#include <twinsite/site/xen.hpp>
 
 #include <fmt/format.h>
 
@@ -61,7 +62,8 @@ std::string free_drive_name(const Xml& domain) {
 } // namespace
 
 void apply_failover_settings(Xml& domain) {
-    if (devices_of(domain).empty()) {
+    adapt_to_xen(domain);
+    if (devices_of(domain).empty() || is_xen_domain(domain)) {
         return;
     }
     for (Xml& disk : domain.ensure("devices").children) {
@@ -92,8 +94,10 @@ void attach_volume(Xml& domain, const Lun& lun, const Volume& volume) {
     if (disk == devices.end()) {
         disk = std::ranges::find_if(devices, is_data_disk);
         if (disk == devices.end()) {
-            disk = devices.insert(
-                disk, Xml{"disk", {}, {{"target", {{"dev", "vda"}, {"bus", "virtio"}}, {}}}});
+            const Xml target = is_xen_domain(domain)
+                                   ? unused_xen_target(domain)
+                                   : Xml{"target", {{"dev", "vda"}, {"bus", "virtio"}}, {}};
+            disk = devices.insert(disk, Xml{"disk", {}, {target}});
         }
         set_source(*disk, lun, volume);
     }
@@ -191,8 +195,13 @@ void attach_seed_image(Xml& domain, std::string_view vm, std::string_view model)
          {{"type", "file"}, {"device", "cdrom"}},
          {{"driver", {{"name", "qemu"}, {"type", "raw"}}, {}},
           {"source", {{"file", seed_image_path(vm)}, {"startupPolicy", "optional"}}, {}},
-          {"target", {{"dev", free_drive_name(domain)}, {"bus", scsi ? "scsi" : "sata"}}, {}},
+          is_xen_domain(domain)
+              ? unused_xen_target(domain)
+              : Xml{"target",
+                    {{"dev", free_drive_name(domain)}, {"bus", scsi ? "scsi" : "sata"}},
+                    {}},
           {"readonly", {}, {}}}});
+    adapt_to_xen(domain);
 }
 
 } // namespace twinsite::site

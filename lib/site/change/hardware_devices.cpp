@@ -4,6 +4,7 @@
 #include <twinsite/base/text.hpp>
 #include <twinsite/site/domain_edit.hpp>
 #include <twinsite/site/hardware_edit.hpp>
+#include <twinsite/site/xen.hpp>
 
 #include <fmt/format.h>
 
@@ -37,6 +38,9 @@ Xml unused_drive_target(const Xml& domain, const Xml& live, std::string_view bus
         for (const Xml& started : record.children) {
             used.emplace(started.get("target"));
         }
+    }
+    if (is_xen_domain(domain)) {
+        return unused_xen_target(domain, {used.begin(), used.end()});
     }
     for (int number = 1;; ++number) {
         std::string name = bus == "virtio" ? "vd" : "sd";
@@ -111,6 +115,9 @@ Status set_disk_bus(Xml& domain, std::string_view bus) {
     if (std::ranges::count(known, bus) == 0) {
         return fail(ErrorKind::invalid_config, no_such("disk bus", bus, known));
     }
+    if (is_xen_domain(domain)) {
+        return fail(ErrorKind::invalid_config, "--disk-bus does not apply to Xen guests");
+    }
     for (Xml& disk : domain.ensure("devices").children) {
         if (is_data_disk(disk) && disk.ensure("target").get("bus") != bus) {
             erase_elements(disk, "address");
@@ -162,6 +169,9 @@ void add_nic(Xml& domain, const std::string& bridge, const std::string& mac, std
     Xml& devices = domain.ensure("devices");
     if (model.empty()) {
         model = child_or_empty(child_or_empty(devices, "interface"), "model").get("type");
+    }
+    if (model.empty() && is_xen_domain(domain)) {
+        model = is_hvm_domain(domain) ? "e1000" : "netfront";
     }
     devices.add({"interface",
                  {{"type", "bridge"}},

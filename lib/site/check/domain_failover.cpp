@@ -3,6 +3,7 @@
 
 #include <twinsite/base/text.hpp>
 #include <twinsite/site/domain_check.hpp>
+#include <twinsite/site/xen.hpp>
 
 #include <fmt/format.h>
 
@@ -73,7 +74,8 @@ void check_host_resources(const Vm& vm, const Xml& domain, std::vector<Finding>&
         resources.push_back(host_resource_of(device));
     }
     for (const Xml& part : child_or_empty(domain, "os").children) {
-        if (part.name == "kernel" || part.name == "initrd" || part.name == "dtb") {
+        if ((part.name == "kernel" || part.name == "initrd" || part.name == "dtb") &&
+            !part.text.starts_with(xen_boot_loader_directory)) {
             resources.push_back(fmt::format("the local file \"{}\"", printable(part.text, 120)));
         }
     }
@@ -144,7 +146,7 @@ bool is_open_console(const Xml& device) {
 std::vector<Finding> check_failover(const Vm& vm, const Xml& domain) {
     std::vector<Finding> findings;
     for (const Xml& device : devices_of(domain)) {
-        if (is_data_disk(device)) {
+        if (is_data_disk(device) && !is_xen_domain(domain)) {
             check_disk_defaults(vm, device, findings);
         } else if (is_open_console(device)) {
             findings.push_back(
