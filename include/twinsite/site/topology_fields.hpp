@@ -320,7 +320,7 @@ void describe_access(auto& file, Target& target) {
     file.value("portals", Paths{target.portals},
                {.low = 1,
                 .high = 2,
-                .cib = "alua_portals alua_role alua_id",
+                .cib = "alua_portals alua_role alua_id attribute grants",
                 .help = "Instead of \"address\": for each fabric, the fixed address of both "
                         "storage nodes. Both present the LUN, and hosts use multipath with ALUA"});
     file.list("clients", target.clients,

@@ -8,6 +8,7 @@
 #include <twinsite/operations/prediction.hpp>
 #include <twinsite/operations/provision.hpp>
 #include <twinsite/site/check.hpp>
+#include <twinsite/site/ids.hpp>
 #include <twinsite/site/preserved.hpp>
 #include <twinsite/site/site_map.hpp>
 
@@ -179,6 +180,35 @@ Status wait_for_cib_change(Environment& env, const Prediction& prediction, Milli
     return check_vms_started(prediction, TRY(read_cluster(env)).state);
 }
 
+/// Pacemaker would leave such VMs running, with disks that never return.
+Status check_access_unchanged(Environment& env, const site::Topology& topology, site::Xml& cib) {
+    const site::Xml& resources = cib.ensure("configuration").ensure("resources");
+    for (const site::Lun& lun : topology.luns) {
+        const bool had_portals =
+            resources.child_with_id(site::portals_clone_id(lun.name)) != nullptr;
+        if (had_portals == lun.multipath() ||
+            resources.child_with_id(site::lun_group_id(lun.name)) == nullptr) {
+            continue;
+        }
+        const auto state = TRY(env.cluster.state_in(cib));
+        if (!had_portals && state.resource(site::address_id(lun.name)) == nullptr) {
+            continue; // only its clone has been deleted
+        }
+        for (const site::Vm& vm : topology.vms) {
+            const site::ResourceState* guest = state.resource(site::vm_id(vm.name));
+            if (std::ranges::count(vm.luns, lun.name) > 0 && guest != nullptr &&
+                !guest->running.empty()) {
+                return fail(ErrorKind::conflict,
+                            fmt::format("{} cannot change {} fixed portals while {} is running on "
+                                        "it; the cluster was not changed. Stop its VMs first, or "
+                                        "add a LUN and use \"twinsite move disk\".",
+                                        lun.name, had_portals ? "from" : "to", vm.name));
+            }
+        }
+    }
+    return {};
+}
+
 } // namespace
 
 ChangeOptions change_options(const Environment& env) {
@@ -226,6 +256,7 @@ Result<Plan> plan_apply(Environment& env, const site::Topology& topology,
         return fail(ErrorKind::invalid_config, "the topology has errors; nothing was applied");
     }
     Prediction prediction = TRY(predict(env, topology));
+    TRY(check_access_unchanged(env, topology, prediction.before));
     Status ready;
     if (!prediction.changes.empty() && std::ranges::any_of(topology.luns, &site::Lun::has_grants)) {
         auto state = TRY(env.cluster.state_in(prediction.before));

@@ -1,5 +1,6 @@
 #include <twinsite/operations/cluster_requests.hpp>
 #include <twinsite/operations/live.hpp>
+#include <twinsite/operations/path_states.hpp>
 #include <twinsite/operations/rolling.hpp>
 #include <twinsite/site/drain.hpp>
 #include <twinsite/site/site_map.hpp>
@@ -104,6 +105,7 @@ Result<Plan> plan_drain(Environment& env, const site::Topology& topology,
         return plan_undrain(env, topology, nodes, options);
     }
     auto live = TRY(read_cluster(env));
+    TRY(read_path_states(env, topology, live.state));
     if (std::string why = site::last_copy_on(topology, live.state, nodes); !why.empty()) {
         return fail(ErrorKind::conflict, std::move(why));
     }

@@ -1,4 +1,7 @@
+#include <twinsite/attrd/node_attribute.hpp>
 #include <twinsite/operations/live.hpp>
+#include <twinsite/operations/path_states.hpp>
+#include <twinsite/site/paths.hpp>
 
 #include <fmt/format.h>
 
@@ -43,6 +46,21 @@ Result<Live> read_cluster(Environment& env) {
     auto cib = TRY(env.cluster.read());
     auto state = TRY(env.cluster.state_in(cib));
     return Live{std::move(cib), std::move(state)};
+}
+
+Status read_path_states(Environment& env, const site::Topology& topology,
+                        site::ClusterState& state) {
+    for (const site::Lun& lun : topology.luns) {
+        if (!lun.multipath() || !env.cluster.acts()) {
+            continue;
+        }
+        const std::string name = site::paths_attribute(lun);
+        auto reports = TRY(attrd::values_of(name, env.commands, env.deadline(Milliseconds(5000))));
+        for (site::NodeState& node : state.nodes) {
+            node.attributes[name] = reports[node.name];
+        }
+    }
+    return {};
 }
 
 Result<std::optional<site::Xml>> wait_for_migrations(Environment& env) {

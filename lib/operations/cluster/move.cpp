@@ -2,10 +2,12 @@
 #include <twinsite/operations/cluster_requests.hpp>
 #include <twinsite/operations/kept_hosts.hpp>
 #include <twinsite/operations/live.hpp>
+#include <twinsite/operations/path_states.hpp>
 #include <twinsite/operations/prediction.hpp>
 #include <twinsite/operations/provision.hpp>
 #include <twinsite/site/check.hpp>
 #include <twinsite/site/move.hpp>
+#include <twinsite/site/paths.hpp>
 #include <twinsite/site/site_map.hpp>
 
 #include <fmt/format.h>
@@ -85,6 +87,30 @@ std::string pending_move(const site::Topology& moved, const site::HomeChange& ch
     return {};
 }
 
+/// Pacemaker does not know the paths, and would promote a replica that hosts cannot reach. A LUN
+/// that is already unreachable for some host may always move.
+Status check_paths_to_new_home(Environment& env, const site::Topology& topology,
+                               const site::HomeChange& change) {
+    if (std::ranges::none_of(change.luns, [&](const std::string& name) {
+            return topology.lun(name)->multipath();
+        })) {
+        return {};
+    }
+    auto live = TRY(read_cluster(env));
+    TRY(read_path_states(env, topology, live.state));
+    for (const site::LunEntry& lun : site::map_sites(topology, live.state).luns) {
+        for (const std::string& node : lun.presented_on) {
+            const std::string why = site::why_unreachable(lun, node);
+            if (std::ranges::count(change.luns, lun.lun->name) > 0 &&
+                topology.node(node)->site == change.to && !why.empty() &&
+                site::why_unreachable(lun, lun.served_on).empty()) {
+                return fail(ErrorKind::conflict, why + "; see \"twinsite status\"");
+            }
+        }
+    }
+    return {};
+}
+
 } // namespace
 
 /// The cluster is changed first, because it may refuse. The file follows before any wait.
@@ -102,6 +128,7 @@ Result<Plan> plan(Environment& env, const MoveRequest& request) {
     const bool edits = edited != text;
     const site::Topology moved = TRY(parse_moved_topology(edited));
     TRY(check_moved_topology(moved));
+    TRY(check_paths_to_new_home(env, topology, change));
     const bool distribute = env.cluster.acts() && topology.node(env.node) != nullptr &&
                             env.topology_file == env.path(default_topology_file);
     TRY(distribute ? check_configuration_current(env, topology) : Status());

@@ -2,6 +2,7 @@
 
 #include <twinsite/base/text.hpp>
 #include <twinsite/operations/live.hpp>
+#include <twinsite/operations/path_states.hpp>
 #include <twinsite/operations/rolling.hpp>
 #include <twinsite/site/drain.hpp>
 #include <twinsite/site/ids.hpp>
@@ -164,7 +165,10 @@ std::vector<Step> steps_while_drained(const NodeVisit& on, Visit visit) {
 Status wait_for_redundancy(Environment& env, const site::Topology& topology, Milliseconds timeout) {
     const auto deadline = env.deadline(timeout);
     for (std::string reported;; env.clock.pause(rolling_poll_interval)) {
-        const auto live = read_cluster(env);
+        const auto live = read_cluster(env).and_then([&](Live now) -> Result<Live> {
+            TRY(read_path_states(env, topology, now.state));
+            return now;
+        });
         if (live) {
             const auto drained = std::ranges::find_if(live->state.nodes, is_out_of_service);
             if (drained != live->state.nodes.end()) {

@@ -3,6 +3,7 @@
 #include <twinsite/config/topology_file.hpp>
 #include <twinsite/operations/inspection.hpp>
 #include <twinsite/operations/listings.hpp>
+#include <twinsite/operations/path_states.hpp>
 
 #include <fmt/format.h>
 
@@ -16,7 +17,7 @@ namespace {
 
 constexpr Milliseconds feed_poll_interval{250};
 constexpr Milliseconds feed_heartbeat_interval{2000};
-/// For the votes, the links and resyncs, which do not change the CIB.
+/// For the votes, the links, storage paths and resyncs, which do not change the CIB.
 constexpr Milliseconds feed_probe_interval{5000};
 constexpr Milliseconds feed_refresh_interval{30'000};
 
@@ -80,7 +81,7 @@ public:
         const bool edited = TRY(reload_topology());
         if (next_probe_.passed(env_.clock)) {
             next_probe_ = env_.deadline(feed_probe_interval);
-            votes_ = read_votes();
+            votes_ = read_votes() + read_paths();
             query_resyncs();
         }
         bool progressed = false;
@@ -140,6 +141,21 @@ private:
             report.map.arbiter = env_.cluster.arbiter();
         }
         return to_json(report).dump(-1, ' ', false, Json::error_handler_t::replace);
+    }
+
+    /// Only for detecting a change.
+    std::string read_paths() {
+        site::ClusterState state;
+        for (const site::Node& node : topology_.nodes) {
+            state.nodes.emplace_back().name = node.name;
+        }
+        std::string all = read_path_states(env_, topology_, state) ? "" : "unknown";
+        for (const site::NodeState& node : state.nodes) {
+            for (const auto& attribute : node.attributes) {
+                all += attribute.second + "\n";
+            }
+        }
+        return all;
     }
 
     /// In the background, because a node may be unreachable.

@@ -4,6 +4,7 @@
 #include <twinsite/deploy/lvm.hpp>
 #include <twinsite/operations/listings.hpp>
 #include <twinsite/site/domain.hpp>
+#include <twinsite/site/paths.hpp>
 
 #include <algorithm>
 #include <nlohmann/json.hpp>
@@ -50,8 +51,9 @@ std::string listed_lun_state(const site::SiteMap& map, const site::LunEntry& lun
     if (lun.served_on.empty()) {
         return "stopped";
     }
-    const bool redundant = std::ranges::all_of(lun.copies, [](const site::CopyEntry& copy) {
-        return copy.running && copy.state == site::CopyState::good;
+    const bool redundant = std::ranges::all_of(lun.copies, [&](const site::CopyEntry& copy) {
+        return copy.running && copy.state == site::CopyState::good &&
+               site::why_unreachable(lun, copy.node).empty();
     });
     return redundant && lun.fault.find("FAILED") == std::string::npos ? "running" : "degraded";
 }
@@ -116,14 +118,22 @@ Json listed_volume(const site::Topology& topology, const site::Lun& lun,
             users.push_back(vm.name);
         }
     }
-    const char* role =
-        std::ranges::count(lun.target.external_volumes, volume.name) > 0 ? "external" : "data";
+    Json clients = Json::array();
+    for (const site::Client& client : lun.target.clients) {
+        if (std::ranges::count(client.volumes, volume.name) > 0) {
+            clients.push_back(client.initiator);
+        }
+    }
+    const bool external =
+        !clients.empty() || std::ranges::count(lun.target.external_volumes, volume.name) > 0;
+    const char* role = lun.datastore ? "datastore" : external ? "external" : "data";
     return {{"name", site::volume_name(lun, volume)},
             {"lun", lun.name},
             {"number", volume.number},
             {"size_mib", if_stated(volume.size_mib)},
             {"device", volume.device},
             {"role", lun.is_grant_volume(volume) ? "grants" : role},
+            {"clients", std::move(clients)},
             {"vms", std::move(users)}};
 }
 
@@ -176,6 +186,9 @@ Json listed_json(const site::SiteMap& map, const site::LunEntry& lun) {
             {"home", lun.lun->home},
             {"address", lun.lun->address.ip},
             {"converged", lun.lun->converged()},
+            {"multipath", lun.lun->multipath()},
+            {"datastore", lun.lun->datastore},
+            {"addresses", lun.lun->service_ips()},
             {"volumes", lun.lun->volumes.size()},
             {"size_mib", if_stated(stated ? size_mib : 0)},
             {"copies", std::move(copies)},

@@ -7,6 +7,7 @@
 #include <twinsite/operations/live.hpp>
 #include <twinsite/operations/local_checks.hpp>
 #include <twinsite/operations/machines.hpp>
+#include <twinsite/operations/path_states.hpp>
 #include <twinsite/operations/runner.hpp>
 #include <twinsite/site/self_fencing.hpp>
 
@@ -30,6 +31,18 @@ Json map_nodes_json(const site::SiteMap& map) {
                          {"usable_mib", node.node->usable_mib()}});
     }
     return nodes;
+}
+
+Json map_paths_json(const site::LunEntry& lun) {
+    Json paths = Json::array();
+    for (const site::PathEntry& path : lun.paths) {
+        paths.push_back({{"host", path.host},
+                         {"node", path.portal.node},
+                         {"ip", path.portal.ip},
+                         {"fabric", path.portal.fabric + 1},
+                         {"state", site::to_string(path.state)}});
+    }
+    return paths;
 }
 
 Json map_luns_json(const site::SiteMap& map) {
@@ -57,6 +70,9 @@ Json map_luns_json(const site::SiteMap& map) {
                         {"outage", lun.outage}});
         if (const std::string& node = lun.lun->mirror.tiebreaker; !node.empty()) {
             luns.back()["tiebreaker"] = {{"node", node}, {"running", !lun.tiebreaker_missing}};
+        }
+        if (lun.lun->multipath()) {
+            luns.back()["paths"] = map_paths_json(lun);
         }
         if (lun.behind_kib) {
             luns.back()["behind_kib"] = *lun.behind_kib;
@@ -195,6 +211,7 @@ bool is_current_migration(const site::Finding& finding, site::ClusterSnapshot& s
 
 Result<StatusReport> read_status(Environment& env, const site::Topology& topology, bool all_nodes) {
     auto live = TRY(read_cluster(env));
+    const Status paths = read_path_states(env, topology, live.state);
     site::ClusterSnapshot snapshot{.cib = std::move(live.cib),
                                    .state = std::move(live.state),
                                    .now = env.unix_time_ms() / 1000};
@@ -213,6 +230,9 @@ Result<StatusReport> read_status(Environment& env, const site::Topology& topolog
         auto compared = compare_nodes(env, topology);
         std::ranges::move(compared.findings, std::back_inserter(report.findings));
         report.not_compared = std::move(compared.left_out);
+    }
+    if (!paths) {
+        report.not_compared.push_back("storage paths not checked: " + paths.error().message);
     }
     if (snapshot.quorum) {
         add_watchdog_findings(env, topology, report);

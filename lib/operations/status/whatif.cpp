@@ -5,6 +5,7 @@
 #include <twinsite/operations/whatif.hpp>
 #include <twinsite/site/check.hpp>
 #include <twinsite/site/ids.hpp>
+#include <twinsite/site/paths.hpp>
 
 #include <fmt/format.h>
 
@@ -133,6 +134,10 @@ Json predicted_json(const site::Outcome& outcome) {
                         {"stands_on", lun.stands_on},
                         {"divergence", lun.divergence},
                         {"reason", lun.reason}});
+        for (const site::Portal& portal : lun.active_portals) {
+            luns.back()["active_portals"].push_back(
+                {{"node", portal.node}, {"ip", portal.ip}, {"fabric", portal.fabric + 1}});
+        }
     }
     Json vms = Json::array();
     for (const auto& vm : outcome.vms) {
@@ -223,12 +228,18 @@ Result<LiveWhatIfReport> simulate_failure(Environment& env, const WhatIfRequest&
                            ":NAME cannot be used with --live: Pacemaker's scheduler assumes "
                            "that fencing always succeeds; try it without --live");
     }
+    if (!failure.fabrics.empty()) {
+        return bad_request("fabric:NUMBER cannot be used with --live: Pacemaker's scheduler does "
+                           "not know the paths; try it without --live");
+    }
     auto live = TRY(read_cluster(env));
     const cluster::Event event = scheduler_event(topology, failure);
     cluster::happen(live.cib, event);
     const auto dead = nodes_dead_after(topology, event);
     const auto movements = site::with_restart_policies(topology, live.state,
                                                        TRY(env.cluster.simulate(live.cib)), dead);
+    site::Outcome outcome = site::outcome_of(topology, live.state, movements, dead);
+    site::predict_paths(topology, failure, outcome);
     return LiveWhatIfReport{.seen_from = failure.link ? topology.sites.front() : "",
                             .movements = movements,
                             .vms_down = site::vms_down(topology, live.state, movements, dead),
@@ -236,7 +247,7 @@ Result<LiveWhatIfReport> simulate_failure(Environment& env, const WhatIfRequest&
                             .quorum_lost = event.quorum_lost,
                             .needs_go_live = site::what_if(topology, failure).needs_go_live,
                             .failed_nodes = event.failed_nodes,
-                            .outcome = site::outcome_of(topology, live.state, movements, dead)};
+                            .outcome = std::move(outcome)};
 }
 
 Json to_json(const LiveWhatIfReport& report) {

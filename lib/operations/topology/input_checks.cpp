@@ -68,6 +68,9 @@ std::vector<site::Finding> check_secret_contents(const site::Topology& topology)
     }
     for (const site::Lun& lun : topology.luns) {
         secrets.emplace(lun.target.chap_secret_file, SecretUse::chap);
+        for (const site::Client& client : lun.target.clients) {
+            secrets.emplace(client.chap_secret_file, SecretUse::chap);
+        }
         secrets.emplace(lun.mirror.secret_file, SecretUse::other);
     }
     std::vector<site::Finding> findings;

@@ -25,14 +25,16 @@ std::vector<std::string> names_of(const std::vector<Lun>& luns) {
     return names;
 }
 
-/// What a new LUN has in common with the others; none in a topology without LUNs.
-const Lun* model_for(const Topology& topology, const std::string& home) {
-    const auto same = std::find_if(topology.luns.begin(), topology.luns.end(),
-                                   [&](const Lun& lun) { return lun.home == home; });
-    if (same != topology.luns.end()) {
-        return &*same;
+/// What a new LUN copies settings from: the first that FITS, preferably with the same HOME.
+const Lun* model_for(const Topology& topology, const std::string& home,
+                     const std::function<bool(const Lun&)>& fits) {
+    const Lun* model = nullptr;
+    for (const Lun& lun : topology.luns) {
+        if (fits(lun) && (model == nullptr || (model->home != home && lun.home == home))) {
+            model = &lun;
+        }
     }
-    return topology.luns.empty() ? nullptr : &topology.luns.front();
+    return model;
 }
 
 Result<std::vector<Replica>> disks_from(const std::vector<std::string>& words) {
@@ -133,6 +135,73 @@ std::string iqn_like(const Lun& model, const std::string& name) {
                                      : fmt::format("{}:{}", iqn.substr(0, iqn.find(':')), name);
 }
 
+/// TEXT is IP or IP/PREFIX. Without a prefix, the address is in the network of MODEL.
+Result<Address> address_like(Address model, const std::string& text) {
+    const std::size_t slash = text.find('/');
+    model.ip = text.substr(0, slash);
+    if (slash == std::string::npos) {
+        return model;
+    }
+    const auto prefix = parse_integer(text.substr(slash + 1), 1, 128);
+    if (!prefix) {
+        return fail(wrong(fmt::format("\"{}\" has an invalid prefix length", printable(text))));
+    }
+    return Address{model.ip, *prefix, ""};
+}
+
+Status give_addresses(const Topology& topology, const LunWish& wish, Lun& lun) {
+    if (wish.ip.empty()) {
+        return fail(wrong("--ip is missing: each LUN needs its own floating IP address"));
+    }
+    const Lun* found =
+        model_for(topology, wish.home, [](const Lun& each) { return !each.address.ip.empty(); });
+    const Lun& model = found == nullptr ? lun : *found;
+    if (!lun.datastore && !model.second_address.ip.empty() && wish.second_ip.empty()) {
+        return fail(wrong(fmt::format(
+            "--second-ip is missing: {} has an address in a second storage network", model.name)));
+    }
+    lun.address = TRY(address_like(model.address, wish.ip));
+    if (!wish.second_ip.empty()) {
+        lun.second_address = TRY(address_like(model.second_address, wish.second_ip));
+    }
+    if (lun.datastore && lun.address.prefix == 0) {
+        return fail(wrong("a datastore needs a prefix length: use --ip ADDRESS/PREFIX"));
+    }
+    return {};
+}
+
+/// LUN already has its replicas.
+Status give_target(const Topology& topology, const LunWish& wish, Lun& lun) {
+    const Lun* model = model_for(topology, wish.home, &Lun::has_target);
+    if (model == nullptr) {
+        return fail(wrong("add the first LUN with an iSCSI target to the topology manually; "
+                          "further LUNs copy its settings"));
+    }
+    Target& target = lun.target = model->target;
+    target.iqn = iqn_like(*model, wish.name);
+    target.clients.clear();
+    target.reservation_volumes.clear();
+    target.portals = wish.portals;
+    const Lun* neighbor = model_for(topology, wish.home, [&](const Lun& each) {
+        return each.multipath() && std::ranges::is_permutation(each.replicas(), lun.replicas(), {},
+                                                               &Replica::node, &Replica::node);
+    });
+    if (neighbor != nullptr && wish.portals.empty() && wish.ip.empty() && wish.second_ip.empty()) {
+        target.portals = neighbor->target.portals;
+    }
+    if (!lun.multipath()) {
+        lun.volumes.front().number = target.implementation == "tgt" ? 1 : 0;
+        return give_addresses(topology, wish, lun);
+    }
+    target.implementation = "lio";
+    for (const Lun& other : topology.luns) {
+        if (other.multipath()) {
+            target.grant_port = std::max(target.grant_port, other.target.grant_port + 1);
+        }
+    }
+    return {};
+}
+
 } // namespace
 
 Result<Lun> new_lun(const Topology& topology, const LunWish& wish) {
@@ -145,42 +214,39 @@ Result<Lun> new_lun(const Topology& topology, const LunWish& wish) {
         topology.sites.end()) {
         return fail(wrong(no_such("site", wish.home, topology.sites)));
     }
-    const Lun* model = model_for(topology, wish.home);
+    const Lun* model = model_for(topology, wish.home, [](const Lun&) { return true; });
     if (model == nullptr) {
         return fail(
             wrong("add the first LUN to the topology manually; further LUNs copy its settings"));
     }
-    if (!model->converged() && wish.ip.empty()) {
-        return fail(wrong("--ip is missing: each LUN needs its own floating IP address"));
-    }
-    if (!model->second_address.ip.empty() && wish.second_ip.empty()) {
-        return fail(wrong(fmt::format(
-            "--second-ip is missing: {} has an address in a second storage network", model->name)));
-    }
-    Lun lun{.name = wish.name,
-            .home = wish.home,
-            .mirror = model->mirror,
-            .target = model->target,
-            .address = model->address};
+    Lun lun{
+        .name = wish.name, .home = wish.home, .mirror = model->mirror, .target = {}, .address = {}};
     auto disks = TRY(!wish.disks.empty()           ? disks_from(wish.disks)
                      : model->members().size() > 2 ? disks_beside(topology, *model, wish.name)
                                                    : disks_in_pools(topology, model, wish.name));
     lun.volumes = {{.name = {},
-                    .number = model->target.implementation == "tgt" ? 1 : 0,
+                    .number = 0,
                     .size_mib = wish.size_mib,
                     .device = next_device(topology),
                     .replicas = std::move(disks)}};
     lun.mirror.port = next_port(topology);
-    if (!model->converged()) {
-        lun.target.iqn = iqn_like(*model, wish.name);
-        lun.address.ip = wish.ip;
-        lun.second_address = model->second_address;
-        lun.second_address.ip = wish.second_ip;
+    if (!wish.portals.empty() && (wish.datastore || !wish.ip.empty() || !wish.second_ip.empty())) {
+        return fail(wrong("--portals cannot be combined with --ip, --second-ip or --datastore"));
+    }
+    if (wish.datastore) {
+        lun.datastore = true;
+        TRY(give_addresses(topology, wish, lun));
+    } else if (!model->converged() || !wish.portals.empty()) {
+        TRY(give_target(topology, wish, lun));
     }
     return lun;
 }
 
 Status may_change_volumes(const Lun& lun) {
+    if (lun.datastore) {
+        return fail(ErrorKind::conflict,
+                    lun.name + " is a datastore: it holds image files, not volumes");
+    }
     if (lun.members().size() > 2) {
         return fail(ErrorKind::conflict,
                     fmt::format("the mirror of {} has three nodes, but volumes can be added and "
@@ -244,6 +310,9 @@ Result<Vm> new_vm(const Topology& topology, const VmWish& wish, const Xml& domai
 }
 
 std::string source_name(const Lun& lun, const Volume& volume) {
+    if (lun.multipath()) {
+        return multipath_device(lun, volume);
+    }
     return lun.converged() ? volume.device : fmt::format("{}/{}", lun.target.iqn, volume.number);
 }
 
@@ -251,12 +320,14 @@ void set_source(Xml& disk, const Lun& lun, const Volume& volume) {
     std::vector<Xml> login = disk.ensure("source").children;
     std::erase_if(login,
                   [](const Xml& part) { return part.name != "auth" && part.name != "initiator"; });
-    std::erase_if(disk.children, [](const Xml& part) {
-        return part.name == "source" || part.name == "backingStore";
+    const bool block = lun.converged() || lun.multipath();
+    std::erase_if(disk.children, [block](const Xml& part) {
+        return part.name == "source" || part.name == "backingStore" ||
+               (block && part.name == "auth");
     });
-    disk.set("type", lun.converged() ? "block" : "network");
+    disk.set("type", block ? "block" : "network");
     Xml source{"source", {}, {}};
-    if (lun.converged()) {
+    if (block) {
         source.set("dev", source_name(lun, volume));
     } else {
         source.set("protocol", "iscsi");

@@ -1,7 +1,11 @@
+#include "lib/site/model/domain_elements.hpp"
+#include "lib/site/model/domain_settings.hpp"
+
 #include <twinsite/base/text.hpp>
 #include <twinsite/base/vm_conventions.hpp>
 #include <twinsite/site/addition.hpp>
 #include <twinsite/site/disk_move.hpp>
+#include <twinsite/site/domain_edit.hpp>
 #include <twinsite/site/marks.hpp>
 
 #include <fmt/format.h>
@@ -16,6 +20,30 @@ namespace {
 
 using Phase = DiskMove::Phase;
 constexpr std::array<std::string_view, 4> phases{"copying", "switching", "switched", "moved"};
+
+/// A running guest keeps its cache mode when its disk is switched.
+Status check_uncached(const Vm& vm, const Xml& domain, const std::string& device) {
+    for (const Xml& disk : devices_of(domain)) {
+        if (is_data_disk(disk) && child_or_empty(disk, "target").get("dev") == device &&
+            !bypasses_host_cache(child_or_empty(disk, "driver").get("cache"))) {
+            return fail(ErrorKind::conflict,
+                        fmt::format("{} would use the host's page cache; run \"twinsite vm fix "
+                                    "{}\" and restart the VM first",
+                                    device, vm.name));
+        }
+    }
+    return {};
+}
+
+Xml with_target_login(Xml disk, const std::string& vm, const Lun& lun) {
+    Topology only;
+    only.luns = {lun};
+    Xml domain{"domain", {}, {}};
+    domain.ensure("name").text = vm;
+    domain.ensure("devices").add(std::move(disk));
+    add_target_logins(domain, only);
+    return devices_of(domain).front();
+}
 
 } // namespace
 
@@ -53,6 +81,11 @@ Status check_unused(const Topology& topology, const Lun& lun, const Volume& volu
         return fail(ErrorKind::conflict,
                     volume_name(lun, volume) + " is reserved for the grant record");
     }
+    if (const Client* client = lun.client_of(volume)) {
+        return fail(ErrorKind::conflict,
+                    fmt::format("{} is exported to {}; see \"twinsite volume unexport\"",
+                                volume_name(lun, volume), client->initiator));
+    }
     for (const Vm& vm : topology.vms) {
         if (vm.uses(lun, volume)) {
             return fail(ErrorKind::conflict,
@@ -67,6 +100,7 @@ Status check_unused(const Topology& topology, const Lun& lun, const Volume& volu
 Result<DiskMove> plan_disk_move(const Topology& topology, const Vm& vm, const Xml& domain,
                                 const std::string& device, const Lun& lun, const Volume& volume) {
     TRY(check_unused(topology, lun, volume));
+    TRY(lun.multipath() ? check_uncached(vm, domain, device) : Status());
     DiskMove move{.vm = vm.name,
                   .host = {},
                   .device = device,
@@ -145,7 +179,11 @@ Xml* disk_called(Xml& domain, std::string_view device) {
 
 Xml moved_disk(Xml disk, const DiskMove& move, const Lun& lun, const Volume& volume) {
     disk.ensure("driver").set("type", "raw");
+    const bool had_login = disk.get("type") == "network";
     set_source(disk, lun, volume);
+    if (!had_login) {
+        disk = with_target_login(std::move(disk), move.vm, lun);
+    }
     if (move.slice > 0) {
         disk.ensure("source").ensure("slices").add(
             {"slice",

@@ -6,6 +6,7 @@
 #include <twinsite/base/text.hpp>
 #include <twinsite/site/drain.hpp>
 #include <twinsite/site/ids.hpp>
+#include <twinsite/site/paths.hpp>
 #include <twinsite/site/site_map.hpp>
 
 #include <fmt/format.h>
@@ -104,8 +105,8 @@ std::vector<Xml> drain_constraints(const Topology& topology, const Xml& resource
     std::set<std::string> staying;
     for (const Lun& lun : topology.luns) {
         mirrors.push_back(mirror_id(lun.name));
-        staying.insert(
-            {mirror_clone_id(lun.name), lun_group_id(lun.name), second_address_id(lun.name)});
+        staying.insert({mirror_clone_id(lun.name), lun_group_id(lun.name),
+                        second_address_id(lun.name), portals_clone_id(lun.name)});
     }
     std::vector<std::string> others;
     for (const Xml& resource : resources.children) {
@@ -280,6 +281,12 @@ std::string last_copy_on(const Topology& topology, const ClusterState& state,
         const auto is_drained = [&](const std::string& node) {
             return std::find(nodes.begin(), nodes.end(), node) != nodes.end();
         };
+        for (const CopyEntry& copy : lun.copies) {
+            const std::string why = why_unreachable(lun, copy.node, nodes);
+            if (is_drained(lun.served_on) && !is_drained(copy.node) && !why.empty()) {
+                return why + "; see \"twinsite status\"";
+            }
+        }
         const std::string& tiebreaker = lun.lun->mirror.tiebreaker;
         if (is_drained(lun.promoted_on) && (lun.tiebreaker_missing || is_drained(tiebreaker))) {
             return fmt::format("{} cannot move without its tiebreaker: drain only {} first, while "

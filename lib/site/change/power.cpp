@@ -94,7 +94,8 @@ ShutdownStages shutdown_stages(const Topology& topology, const Xml& cib) {
         vms.insert(vm_id(vm.name));
     }
     for (const Lun& lun : topology.luns) {
-        luns.insert({mirror_clone_id(lun.name), lun_group_id(lun.name)});
+        luns.insert(
+            {mirror_clone_id(lun.name), lun_group_id(lun.name), portals_clone_id(lun.name)});
     }
     const Inventory inventory(power_cib_section(cib, "resources"));
     const auto stays = [&](std::size_t index) {

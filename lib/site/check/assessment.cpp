@@ -3,6 +3,7 @@
 #include <twinsite/site/backup_schedule.hpp>
 #include <twinsite/site/check.hpp>
 #include <twinsite/site/ids.hpp>
+#include <twinsite/site/paths.hpp>
 
 #include <fmt/format.h>
 
@@ -160,6 +161,7 @@ ClusterAssessment assess(const Topology& topology, const ClusterSnapshot& snapsh
     append(std::move(outages));
     append(check_infrastructure(state, map));
     append(check_resources(topology, state, map));
+    append(check_paths(state, map));
     append(check_backup_ages(topology, snapshot.cib, map));
     sort_findings(findings);
     return {std::move(map), std::move(findings)};

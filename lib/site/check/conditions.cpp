@@ -1,6 +1,7 @@
 // Conditions of resources and infrastructure that need attention, but are not outages.
 #include "lib/site/check/assessment_parts.hpp"
 #include "lib/site/model/fence_devices.hpp"
+#include "lib/site/model/ours.hpp"
 #include "lib/site/status/site_map_parts.hpp"
 
 #include <twinsite/base/text.hpp>
@@ -249,6 +250,9 @@ std::vector<Finding> check_resources(const Topology& topology, const ClusterStat
     for (const LunEntry& lun : map.luns) {
         for (const std::string& id : essential_resources(*lun.lun)) {
             inspect(id, !lun.outage.empty());
+        }
+        for (const std::string& id : cloned_resources(*lun.lun)) {
+            inspect(id, false);
         }
         const ResourceState* second = inspect(second_address_id(lun.lun->name), false);
         if (second != nullptr && second->running.empty() && !second->disabled &&

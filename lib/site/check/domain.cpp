@@ -63,7 +63,7 @@ void check_memory(const Vm& vm, const Xml& domain, std::vector<Finding>& finding
 /// The disk whose device a VM opens on its own host though it has a target.
 const Disk* bypassed_target(const Xml* source, const std::vector<Disk>& disks) {
     const auto found = std::find_if(disks.begin(), disks.end(), [&](const Disk& disk) {
-        return source != nullptr && !disk.lun.converged() &&
+        return source != nullptr && disk.lun.has_target() &&
                is_mirror_device_of(source->get("dev"), disk);
     });
     return found == disks.end() ? nullptr : &*found;
@@ -73,10 +73,29 @@ const Disk* bypassed_target(const Xml* source, const std::vector<Disk>& disks) {
 bool may_be_any_of(const Xml& source, const std::vector<Disk>& own) {
     const std::string portal(child_or_empty(source, "host").get("name"));
     return std::ranges::any_of(own, [&](const Disk& disk) {
-        return !disk.lun.converged() &&
+        return disk.lun.has_target() && !disk.lun.multipath() &&
                (is_opaque_source(source) ||
                 (names_target_of(source, disk) && !portal.empty() && address_bits(portal).empty()));
     });
+}
+
+std::string source_remedy(const Disk& disk) {
+    return disk.lun.multipath()
+               ? fmt::format("Use <disk type='block'> with <source dev='{}'/>.",
+                             multipath_device(disk.lun, disk.volume))
+               : fmt::format("Use the target: <source protocol='iscsi' name='{}/{}'><host "
+                             "name='{}'/></source>.",
+                             disk.lun.target.iqn, disk.volume.number, disk.lun.address.ip);
+}
+
+/// The disk with fixed portals that SOURCE refers to by anything but its multipath device.
+const Disk* bypassed_multipath(const Xml* source, const std::vector<Disk>& disks) {
+    const auto found = std::ranges::find_if(disks, [&](const Disk& disk) {
+        return source != nullptr && disk.lun.multipath() &&
+               (is_disk_of(*source, disk) || names_target_of(*source, disk)) &&
+               source->get("dev") != multipath_device(disk.lun, disk.volume);
+    });
+    return found == disks.end() ? nullptr : &*found;
 }
 
 Finding wrong_disk(const Topology& topology, const Vm& vm, const Xml* source) {
@@ -86,9 +105,7 @@ Finding wrong_disk(const Topology& topology, const Vm& vm, const Xml* source) {
                 fmt::format("{} opens {}, the DRBD device of {}, bypassing the iSCSI target: the "
                             "VM can run on only one host, and prevents demotion of the mirror",
                             vm.name, describe_source(source), disk->name()),
-                fmt::format("Use the target: <source protocol='iscsi' name='{}/{}'><host "
-                            "name='{}'/></source>.",
-                            disk->lun.target.iqn, disk->volume.number, disk->lun.address.ip)};
+                source_remedy(*disk)};
     }
     for (const Disk& disk : all_disks(topology)) {
         if (source != nullptr && disk.lun.is_grant_volume(disk.volume) &&
@@ -179,7 +196,7 @@ std::vector<Finding> check_initiator(const Topology& topology, const Vm& vm, con
                        return &disk.lun == &lun && is_session_disk_of(source->get("dev"), disk);
                    });
         };
-        if (devices == nullptr || lun.converged() ||
+        if (devices == nullptr || !lun.has_target() || lun.multipath() ||
             std::none_of(devices->children.begin(), devices->children.end(), opens)) {
             continue;
         }
@@ -211,7 +228,14 @@ std::vector<Finding> check_domain(const Topology& topology, const Vm& vm, const 
         }
         check_driver(vm, disk, findings);
         const Xml* source = disk.child("source");
-        if (!is_any_of(source, own)) {
+        if (const Disk* bypassed = bypassed_multipath(source, own)) {
+            findings.push_back(
+                unsafe(vm, Severity::error,
+                       fmt::format("{} opens {} as {}, but only its multipath device is attached "
+                                   "at the start and follows the LUN",
+                                   vm.name, bypassed->name(), describe_source(source)),
+                       source_remedy(*bypassed)));
+        } else if (!is_any_of(source, own)) {
             findings.push_back(wrong_disk(topology, vm, source));
         }
     }

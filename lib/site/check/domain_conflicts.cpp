@@ -85,6 +85,28 @@ void check_disk_overlaps(const Topology& topology, const std::vector<VmDomain>& 
     }
 }
 
+/// A host has one multipath device for a volume, and removes it when a VM stops.
+void check_multipath_sharing(const Topology& topology, const std::vector<VmDomain>& domains,
+                             std::vector<Finding>& findings) {
+    if (std::ranges::none_of(topology.luns, &Lun::multipath)) {
+        return;
+    }
+    std::map<const Volume*, const Vm*> users;
+    for (const auto& [vm, domain] : domains) {
+        for (const DomainDisk& disk : domain_disks(topology, domain)) {
+            const Vm* first = users.emplace(disk.volume, &vm).first->second;
+            if (disk.lun != nullptr && disk.lun->multipath() && first != &vm) {
+                findings.push_back(
+                    {"vm-disks-overlap", Severity::error, vm.config,
+                     fmt::format("{} and {} both use {}, but VMs cannot share a volume of a LUN "
+                                 "with fixed portals",
+                                 vm.name, first->name, disk.place),
+                     "Give each VM its own volume, or use a LUN with a floating address."});
+            }
+        }
+    }
+}
+
 /// Kind and value, spelled so that what libvirt considers equal is equal.
 std::vector<std::pair<std::string, std::string>> domain_identities(const Xml& domain) {
     const Xml& nvram = child_or_empty(child_or_empty(domain, "os"), "nvram");
@@ -109,6 +131,7 @@ std::vector<Finding> check_domain_conflicts(const Topology& topology,
                                             const std::vector<VmDomain>& domains) {
     std::vector<Finding> findings;
     check_disk_overlaps(topology, domains, findings);
+    check_multipath_sharing(topology, domains, findings);
     std::map<std::pair<std::string, std::string>, const Vm*> owners;
     for (const auto& [vm, domain] : domains) {
         for (const auto& identity : domain_identities(domain)) {

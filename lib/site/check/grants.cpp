@@ -44,7 +44,8 @@ std::vector<Finding> check_grants(const Topology& topology) {
     }
     std::vector<Finding> findings;
     for (const Lun& lun : topology.luns) {
-        if (lun.has_grants() ? !lun.target.grant_enforce : used.contains(lun.name)) {
+        if (lun.has_grants() ? !lun.target.grant_enforce
+                             : used.contains(lun.name) && !lun.datastore) {
             findings.push_back(finding_without_grants(lun));
         }
     }

@@ -12,6 +12,7 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
 #include <unordered_map>
 #include <unordered_set>
 
@@ -66,6 +67,37 @@ void claim_addresses(const Node& node, Unique& addresses) {
     }
 }
 
+/// LUNs may share a portal, which may also be one of its node's other addresses.
+void claim_portals(const Topology& topology, Unique& addresses, std::vector<Finding>& findings) {
+    Unique ports("grant port", findings, "Give each LUN on these portals its own \"grant_port\".");
+    Unique ids("ALUA ID", findings, "Choose DRBD ports that do not differ by a multiple of 16384.");
+    std::set<std::pair<std::string, std::string>> known;
+    for (const Node& node : topology.nodes) {
+        for (const std::string& address : node.addresses()) {
+            known.emplace(node.name, canonical_address(address));
+        }
+    }
+    for (const Lun& lun : topology.luns) {
+        const std::string path = fmt::format("/luns/{}/target", lun.name);
+        const std::size_t reported = findings.size();
+        for (const Portal& portal : lun.portals()) {
+            const std::string ip = canonical_address(portal.ip);
+            if (known.emplace(portal.node, ip).second) {
+                addresses.claim(ip,
+                                fmt::format("{}/portals/{}/{}", path, portal.fabric, portal.node));
+            }
+            if (lun.has_grants() && findings.size() == reported) {
+                ports.claim(fmt::format("{} on {}", lun.target.grant_port, ip),
+                            path + "/grant_port");
+            }
+            if (portal.fabric == 0) {
+                ids.claim(fmt::format("{} on {}", alua_id(lun), portal.node),
+                          fmt::format("/luns/{}/mirror/port", lun.name));
+            }
+        }
+    }
+}
+
 /// The whole cluster shares one network, or networks that are routed: whoever answers to an
 /// address must be the only one.
 void check_addresses(const Topology& topology, std::vector<Finding>& findings) {
@@ -92,6 +124,7 @@ void check_addresses(const Topology& topology, std::vector<Finding>& findings) {
         addresses.claim(canonical_address(lun.second_address.ip),
                         fmt::format("/luns/{}/second_address/ip", lun.name));
     }
+    claim_portals(topology, addresses, findings);
 }
 
 void check_storage(const Topology& topology, std::vector<Finding>& findings) {

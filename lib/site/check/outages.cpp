@@ -1,5 +1,6 @@
 // Which VMs and LUNs are out of service, and why.
 #include "lib/site/check/assessment_parts.hpp"
+#include "lib/site/model/ours.hpp"
 #include "lib/site/model/placement.hpp"
 #include "lib/site/model/scores.hpp"
 
@@ -172,8 +173,32 @@ private:
                             lun.lun->name, mirror.id)};
     }
 
+    /// Closed portals also count against a promotion.
+    [[nodiscard]] MaybeCause closed_portals_cause(const LunEntry& lun) const {
+        const ResourceState* portals = state_.resource(portals_id(lun.lun->name));
+        const bool closed = lun.promoted_on.empty()
+                                ? lun.presented_on.empty()
+                                : std::ranges::count(lun.presented_on, lun.promoted_on) == 0;
+        if (!lun.lun->multipath() || portals == nullptr || !closed) {
+            return {};
+        }
+        if (portals->disabled) {
+            return OutageCause{
+                "its portals are disabled",
+                fmt::format("Run \"pcs resource enable {}\".", portals_clone_id(lun.lun->name))};
+        }
+        MaybeCause cause = failed_cause(*portals);
+        if (cause) {
+            cause->text = fmt::format("{} {}", portals->id, cause->text);
+        }
+        return cause;
+    }
+
     [[nodiscard]] MaybeCause lun_cause(const LunEntry& lun) const {
         const ResourceState& mirror = *state_.resource(mirror_id(lun.lun->name));
+        if (auto cause = closed_portals_cause(lun)) {
+            return cause;
+        }
         if (lun.promoted_on.empty()) {
             return unpromoted_cause(lun, mirror);
         }
@@ -194,7 +219,10 @@ private:
     /// The part that has failed may have stopped the others.
     [[nodiscard]] OutageCause unserved_cause(const LunEntry& lun) const {
         const ResourceState& target = *state_.resource(target_id(lun.lun->name));
-        for (const ResourceState* part : {&target, state_.resource(address_id(lun.lun->name))}) {
+        std::vector<std::string> ids = service_resources(*lun.lun);
+        std::ranges::reverse(ids);
+        for (const std::string& id : ids) {
+            const ResourceState* part = state_.resource(id);
             if (auto cause = failed_cause(*part); cause && part->running.empty()) {
                 return {fmt::format("{} {}", part->id, cause->text), cause->remedy};
             }
@@ -384,10 +412,9 @@ bool reports_blocked_io(const FailedAction& action) {
 }
 
 std::vector<std::string> essential_resources(const Lun& lun) {
-    if (lun.converged()) {
-        return {mirror_id(lun.name)};
-    }
-    return {mirror_id(lun.name), address_id(lun.name), target_id(lun.name)};
+    std::vector<std::string> ids = service_resources(lun);
+    ids.insert(ids.begin(), mirror_id(lun.name));
+    return ids;
 }
 
 std::string failure_summary(const ResourceState& resource) {

@@ -40,6 +40,7 @@ public:
             check_replication_addresses(lun, path);
             check_service_address(lun.address, path + "/address");
             check_service_address(lun.second_address, path + "/second_address");
+            check_portals_and_clients(lun, path + "/target");
             if (!lun.target.chap_secret_file.empty()) {
                 apply(value_rules::chap_user(lun.target.chap_user), path + "/target/chap_user",
                       "Use up to 255 printable ASCII characters.");
@@ -240,6 +241,28 @@ private:
         for (const Status& rule :
              {value_rules::network_name(nic), value_rules::address_label(nic, label)}) {
             apply(rule, path + "/nic", "Specify the interface as \"ip link\" shows it.");
+        }
+    }
+
+    void check_portals_and_clients(const Lun& lun, const std::string& path) {
+        for (const Portal& portal : lun.portals()) {
+            for (const Status& rule : {value_rules::unicast_address(portal.ip),
+                                       value_rules::portal_address(portal.ip)}) {
+                apply(rule, fmt::format("{}/portals/{}/{}", path, portal.fabric, portal.node),
+                      "Specify the node's own address in this fabric.");
+            }
+        }
+        for (std::size_t i = 0; i < lun.target.clients.size(); ++i) {
+            apply(value_rules::chap_user(lun.target.clients[i].chap_user),
+                  fmt::format("{}/clients/{}/chap_user", path, i),
+                  "Use up to 255 printable ASCII characters.");
+        }
+        if (lun.has_grants() &&
+            (lun.target.grant_port == 3260 ||
+             (lun.multipath() && std::ranges::any_of(topology_.luns, [&](const Lun& each) {
+                  return each.mirror.port == lun.target.grant_port;
+              })))) {
+            reject(path + "/grant_port", "iSCSI or DRBD uses this port", "Choose another port.");
         }
     }
 

@@ -29,6 +29,8 @@ struct Portal {
     std::string address; ///< in canonical form
     std::int64_t port = 3260;
 };
+/// Each word is ADDRESS or ADDRESS:PORT.
+std::vector<Portal> parse_portals(const std::vector<std::string>& words);
 /// All that a target listens on.
 std::vector<Portal> all_portals(const Item& target);
 /// Those that name an address; 0.0.0.0 names none.

@@ -33,6 +33,7 @@ public:
         unit();
         grants();
         ports();
+        fixed_portals();
     }
 
 private:
@@ -204,11 +205,44 @@ private:
         for (const std::string& number : split(item_.take("external_luns"))) {
             lun_.target.external_volumes.push_back(volume_numbered(number, "external_volumes"));
         }
+        if (const auto port = parse_integer(item_.parameter("grant_port"), 1, 65535)) {
+            lun_.target.grant_port = *port;
+            static_cast<void>(item_.take("grant_port"));
+        }
+        for (const std::string& number : split(item_.take("reservation_luns"))) {
+            lun_.target.reservation_volumes.push_back(
+                volume_numbered(number, "reservation_volumes"));
+        }
+        for (const std::string& entry : split(item_.take("clients"))) {
+            auto fields = split(entry, ",");
+            fields.resize(4); // the topology is refused until a missing field is added
+            Client client{fields[0], split(fields[1], "+"), fields[2], fields[3]};
+            for (std::string& volume : client.volumes) {
+                volume = volume_numbered(volume, "clients");
+            }
+            lun_.target.clients.push_back(std::move(client));
+        }
     }
 
-    void ports() {
-        const auto all = all_portals(item_);
-        static_cast<void>(item_.take("portals"));
+    void fixed_portals() {
+        if (item_.parameter("alua_role") != "active") {
+            return;
+        }
+        static_cast<void>(item_.take("alua_role"));
+        static_cast<void>(item_.take("alua_id")); // follows from the mirror's port
+        auto& fabrics = lun_.target.portals;
+        for (const std::string& entry : split(item_.take("alua_portals"))) {
+            const std::size_t equals = entry.find('=');
+            const auto own = parse_portals(split(entry.substr(equals + 1), ","));
+            report_other_ports(own);
+            fabrics.resize(std::max(fabrics.size(), own.size()));
+            for (std::size_t i = 0; i < own.size(); ++i) {
+                fabrics[i][entry.substr(0, equals)] = own[i].address;
+            }
+        }
+    }
+
+    void report_other_ports(const std::vector<Portal>& all) {
         for (const Portal& portal : all) {
             if (portal.port != 3260) {
                 work_.means_less(
@@ -218,6 +252,12 @@ private:
                     "Configure the new port on the initiators when you replace the target.");
             }
         }
+    }
+
+    void ports() {
+        const auto all = all_portals(item_);
+        static_cast<void>(item_.take("portals"));
+        report_other_ports(all);
         if (all.size() > 1) {
             work_.means_less(
                 item_.id,
@@ -343,8 +383,12 @@ std::vector<ExportedUnit> exported(const Item& item) {
 }
 
 std::vector<Portal> all_portals(const Item& target) {
+    return parse_portals(split(target.parameter("portals")));
+}
+
+std::vector<Portal> parse_portals(const std::vector<std::string>& words) {
     std::vector<Portal> portals;
-    for (const std::string& word : split(target.parameter("portals"))) {
+    for (const std::string& word : words) {
         Portal portal{word, 3260};
         const bool bracket = word.starts_with('[');
         const auto mark = bracket ? word.find(']') : word.find(':');

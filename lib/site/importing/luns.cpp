@@ -1,6 +1,7 @@
 // LUNs: a DRBD clone and the target, logical unit and address that are bound to it.
 #include "lib/site/importing/lun_parts.hpp"
 #include "lib/site/importing/working.hpp"
+#include "lib/site/model/ours.hpp"
 
 #include <twinsite/base/text.hpp>
 
@@ -26,6 +27,7 @@ public:
         }
         contested_targets();
         shared_addresses();
+        path_clones();
         mark_bonds();
         unused_drbd_resources();
         compare_options(work_);
@@ -281,7 +283,7 @@ private:
                 "it was promoted on two nodes at once; a LUN with a target is promoted on only one",
                 "Initiators that use a path to each node will lose one of them.");
         }
-        if (addresses.empty() && !has_shared_address(*target)) {
+        if (addresses.empty() && !lun.multipath() && !has_shared_address(*target)) {
             work_.not_known(fmt::format("/luns/{}/address", lun.name),
                             "no address is associated with its target",
                             "Specify the floating address that initiators should use.");
@@ -333,6 +335,48 @@ private:
         for (const std::size_t index : families_.shared_addresses) {
             refuse({index}, "several LUNs share it, but each LUN needs its own address",
                    "Set an \"address\" for each LUN, and point the initiators to it.");
+        }
+    }
+
+    /// The standby targets and the initiators follow from a LUN's fixed portals.
+    void path_clones() {
+        std::set<std::string> ids;
+        const auto& items = work_.inventory.items();
+        for (Item& clone : work_.inventory.items()) {
+            if (!clone.is_standby_target() && !clone.is_initiator()) {
+                continue;
+            }
+            const auto active = std::ranges::find_if(items, [&](const Item& each) {
+                return work_.lun_of.contains(each.id) && each.parameter("alua_role") == "active" &&
+                       each.parameter("iqn") == clone.parameter("iqn");
+            });
+            if (active == items.end()) {
+                continue;
+            }
+            clone.placed = true;
+            ids.insert({clone.id, clone.clone});
+            for (const std::string& name : clone.left()) {
+                if (may_be_stated(name)) {
+                    static_cast<void>(clone.take(name));
+                }
+            }
+        }
+        place_constraints_of(ids);
+    }
+
+    /// CLONES are implied by a LUN. Constraints that involve foreign resources are still reported.
+    void place_constraints_of(const std::set<std::string>& clones) {
+        const auto is_ours = [&](const std::string& id) {
+            return clones.contains(id) || !work_.luns_behind(id).empty() ||
+                   std::ranges::any_of(work_.inventory.members(id),
+                                       [&](std::size_t index) { return item(index).is_vm(); });
+        };
+        std::erase_if(work_.bonds, [&](const Bond& bond) {
+            return (clones.contains(bond.resource) || clones.contains(bond.with)) &&
+                   is_ours(bond.resource) && is_ours(bond.with);
+        });
+        for (Preference& each : work_.preferences) {
+            each.placed = each.placed || clones.contains(each.resource);
         }
     }
 

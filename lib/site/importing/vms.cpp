@@ -153,7 +153,7 @@ private:
         vm.guest_check = split(item.take("guest_check"));
         vm.restart_on_failure = parse_boolean(item.take("restart_on_failure")).value_or(true);
         vm.restart_on_shutdown = parse_boolean(item.take("restart_on_shutdown")).value_or(true);
-        if (item.parameter("hypervisor") == "qemu:///system") {
+        if (item.parameter("hypervisor") == work_.topology.libvirt_uri() || work_.topology.xen()) {
             static_cast<void>(item.take("hypervisor"));
         }
         static_cast<void>(item.take("grant_targets")); // follows from its LUNs
@@ -187,7 +187,14 @@ private:
 
     void use_lun(std::size_t vm, std::size_t lun) {
         if (uses_.emplace(vm, lun).second) {
-            work_.topology.vms[vm].luns.push_back(work_.topology.luns[lun].name);
+            const Lun& used = work_.topology.luns[lun];
+            work_.topology.vms[vm].luns.push_back(used.name);
+            for (const Volume& volume : used.volumes) { // a VM cannot have a client's volume
+                if (!used.target.clients.empty() && used.client_of(volume) == nullptr &&
+                    !used.is_grant_volume(volume)) {
+                    work_.topology.vms[vm].volumes.push_back(used.name + "/" + volume.name);
+                }
+            }
         }
     }
 
@@ -369,6 +376,14 @@ private:
 } // namespace
 
 void import_vms(Working& work) {
+    const auto& items = work.inventory.items();
+    const auto on_xen = std::ranges::count_if(items, [](const Item& item) {
+        const std::string uri = item.parameter("hypervisor");
+        return item.is_vm() && (uri == "xen:///system" || uri == "xen:///");
+    });
+    if (on_xen > 0 && on_xen == std::ranges::count_if(items, &Item::is_vm)) {
+        work.topology.hypervisor = "xen";
+    }
     VmImport(work).run();
 }
 

@@ -19,8 +19,8 @@ bool is_network_disk_of(const Xml& source, const Disk& disk) {
     const std::string name(host.get("name"));
     return names_target_of(source, disk) &&
            (host.get("port").empty() || host.get("port") == "3260") &&
-           std::ranges::any_of(disk.lun.addresses(), [&](const Address& each) {
-               return address_bits(name) == address_bits(each.ip);
+           std::ranges::any_of(disk.lun.service_ips(), [&](const std::string& ip) {
+               return address_bits(name) == address_bits(ip);
            });
 }
 
@@ -114,10 +114,9 @@ bool is_session_disk_of(std::string_view device, const Disk& disk) {
     }
     device = whole_device(device.substr(folder.size()));
     const auto& [lun, volume] = disk;
-    for (const Address& address : lun.addresses()) {
+    for (const std::string& ip : lun.service_ips()) {
         for (const std::string& portal :
-             {address.ip, "[" + address.ip + "]", canonical_address(address.ip),
-              "[" + canonical_address(address.ip) + "]"}) {
+             {ip, "[" + ip + "]", canonical_address(ip), "[" + canonical_address(ip) + "]"}) {
             const std::string name =
                 fmt::format("ip-{}:3260-iscsi-{}-lun-{}", portal, lun.target.iqn, volume.number);
             if (device == name || device.ends_with("-" + name)) {

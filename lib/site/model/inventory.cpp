@@ -152,7 +152,8 @@ bool Item::is_promoted_twice() const {
     });
 }
 bool Item::is_target() const {
-    return kind == "ocf:twinsite:iscsi-target" || ends_with_type(kind, "iSCSITarget");
+    return (kind == "ocf:twinsite:iscsi-target" && !is_standby_target()) ||
+           ends_with_type(kind, "iSCSITarget");
 }
 bool Item::is_logical_unit() const {
     return ends_with_type(kind, "iSCSILogicalUnit");

@@ -59,6 +59,11 @@ struct Item {
     /// Of a mirror: on two nodes at once.
     [[nodiscard]] bool is_promoted_twice() const;
     [[nodiscard]] bool is_target() const;
+    /// The clone that keeps a target's fixed portals open. It is not a target of its own.
+    [[nodiscard]] bool is_standby_target() const {
+        return kind == "ocf:twinsite:iscsi-target" && parameter("alua_role") == "standby";
+    }
+    [[nodiscard]] bool is_initiator() const { return kind == "ocf:twinsite:iscsi-initiator"; }
     [[nodiscard]] bool is_logical_unit() const;
     [[nodiscard]] bool is_address() const;
     [[nodiscard]] bool is_fence_device() const { return kind.starts_with("stonith:"); }

@@ -73,6 +73,23 @@ NameSet stated_names() {
 
 } // namespace
 
+std::vector<std::string> service_resources(const Lun& lun) {
+    if (lun.converged()) {
+        return {};
+    }
+    if (lun.multipath()) {
+        return {target_id(lun.name)};
+    }
+    return {address_id(lun.name), target_id(lun.name)};
+}
+
+std::vector<std::string> cloned_resources(const Lun& lun) {
+    if (lun.multipath()) {
+        return {portals_id(lun.name), initiator_id(lun.name)};
+    }
+    return {};
+}
+
 OurResources::OurResources(const Topology& topology) {
     for (const Vm& vm : topology.vms) {
         by_id_[vm_id(vm.name)] = {.vm = &vm};
@@ -81,6 +98,9 @@ OurResources::OurResources(const Topology& topology) {
         for (const std::string& id :
              {lun_group_id(lun.name), address_id(lun.name), target_id(lun.name)}) {
             by_id_[id] = {.lun = &lun};
+        }
+        for (const std::string& id : cloned_resources(lun)) {
+            by_id_[id] = by_id_[id + "-clone"] = {.lun = &lun};
         }
         if (!lun.second_address.ip.empty()) {
             by_id_[second_address_id(lun.name)] = {.lun = &lun};

@@ -12,6 +12,16 @@ namespace twinsite::site {
 
 // Which resource ids of a cluster mean something of the topology's.
 
+/// The members of LUN's group that it cannot be served without; none if it is converged.
+std::vector<std::string> service_resources(const Lun& lun);
+/// The primitives of LUN's anonymous clones. Each clone has the same ID followed by "-clone".
+std::vector<std::string> cloned_resources(const Lun& lun);
+
+/// The target agent's alua_id, which must be stable and unique on each storage node.
+inline std::int64_t alua_id(const Lun& lun) {
+    return lun.mirror.port % 16384;
+}
+
 /// The VM, or the LUN, behind one id.
 struct OurResource {
     const Vm* vm = nullptr;

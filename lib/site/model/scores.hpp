@@ -39,6 +39,8 @@ struct Scores {
     int lun_healthy = 1600;
     /// For every good copy but a drained one: more than all of these together.
     int lun_not_drained = 4000;
+    /// Against a copy whose fixed portals cannot run: more than all of the above together.
+    int lun_with_portals = 7200;
     int lun_member_stickiness = 0;
     /// For the members of a remote node's site, to hold the connection to it.
     int connection_home = 100;

@@ -4,6 +4,7 @@
 #include "lib/site/predict/vm_placement.hpp"
 
 #include <twinsite/base/text.hpp>
+#include <twinsite/site/paths.hpp>
 #include <twinsite/site/times.hpp>
 #include <twinsite/site/what_if.hpp>
 
@@ -32,6 +33,7 @@ public:
             outcome_.luns.push_back(lun.converged() ? place_converged(lun) : place_lun(lun));
         }
         VmPlacement(topology_, partitions_, outcome_).run();
+        predict_paths(topology_, failure_, outcome_);
         doubt_bmcs();
         remark_on_pdus();
         if (topology_.policy.isolation == Isolation::arbitrated) {
@@ -306,6 +308,22 @@ private:
     }
 };
 
+Status add_fabric_event(const Topology& topology, const std::string& number, Failure& failure) {
+    std::int64_t fabrics = 0;
+    for (const Lun& lun : topology.luns) {
+        fabrics = std::max<std::int64_t>(fabrics, std::ssize(lun.target.portals));
+    }
+    const auto fabric = parse_integer(number, 1, fabrics);
+    if (!fabric) {
+        return fail(ErrorKind::invalid_config,
+                    fmt::format("no LUN has a fabric \"{}\"; the entries of a target's \"portals\" "
+                                "are numbered from 1",
+                                printable(number)));
+    }
+    failure.fabrics.insert(static_cast<std::size_t>(*fabric - 1));
+    return {};
+}
+
 Status add_event(const Topology& topology, const std::string& event, Failure& failure) {
     if (event == "link") {
         failure.link = true;
@@ -314,6 +332,9 @@ Status add_event(const Topology& topology, const std::string& event, Failure& fa
     const auto colon = event.find(':');
     const std::string kind = event.substr(0, colon);
     const std::string name = colon == std::string::npos ? "" : event.substr(colon + 1);
+    if (kind == "fabric") {
+        return add_fabric_event(topology, name, failure);
+    }
     std::vector<std::string> known;
     if (kind == "site") {
         known = topology.sites;
@@ -330,7 +351,7 @@ Status add_event(const Topology& topology, const std::string& event, Failure& fa
     } else {
         return fail(ErrorKind::invalid_config,
                     fmt::format("\"{}\" is not a valid failure; use node:NAME, power:NAME, "
-                                "pdu:NAME, site:NAME, storage:NAME or link",
+                                "pdu:NAME, site:NAME, storage:NAME, fabric:NUMBER or link",
                                 printable(event)));
     }
     if (std::find(known.begin(), known.end(), name) == known.end()) {

@@ -1,3 +1,4 @@
+#include "lib/site/model/ours.hpp"
 #include "lib/site/model/pacemaker_syntax.hpp"
 #include "lib/site/render/cib_parts.hpp"
 
@@ -20,8 +21,11 @@ namespace {
 /// its end to the CIB, which tells its daemons of each.
 std::size_t messages_of_probing(const Topology& topology) {
     constexpr std::size_t resources_of_a_lun = 3;
-    const std::size_t resources =
+    std::size_t resources =
         topology.vms.size() + resources_of_a_lun * topology.luns.size() + topology.nodes.size();
+    for (const Lun& lun : topology.luns) {
+        resources += cloned_resources(lun).size();
+    }
     return 2 * resources * topology.nodes.size();
 }
 

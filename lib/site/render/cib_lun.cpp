@@ -1,7 +1,9 @@
+#include "lib/site/model/ours.hpp"
 #include "lib/site/render/cib_parts.hpp"
 
 #include <twinsite/base/text.hpp>
 #include <twinsite/site/ids.hpp>
+#include <twinsite/site/paths.hpp>
 
 #include <fmt/format.h>
 
@@ -48,8 +50,8 @@ Xml mirror_clone(const Lun& lun) {
     return clone;
 }
 
-Pairs member_meta(const Scores& scores) {
-    return {{"resource-stickiness", std::to_string(scores.lun_member_stickiness)},
+Pairs member_meta(int stickiness) {
+    return {{"resource-stickiness", std::to_string(stickiness)},
             {"migration-threshold", "3"},
             {"failure-timeout", "300s"}};
 }
@@ -66,7 +68,8 @@ Xml address_resource(const std::string& id, const Address& address, bool second,
     add_operations(xml, {{.name = "start", .timeout = "30s"},
                          {.name = "stop", .timeout = "30s"},
                          {.name = "monitor", .interval = "10s", .timeout = "20s"}});
-    add_pairs(xml, "meta_attributes", fmt::format("{}-meta_attributes", id), member_meta(scores));
+    add_pairs(xml, "meta_attributes", fmt::format("{}-meta_attributes", id),
+              member_meta(scores.lun_member_stickiness));
     return xml;
 }
 
@@ -91,41 +94,79 @@ std::string volume_numbers(const Lun& lun, const std::vector<std::string>& names
     return join(numbers, " ");
 }
 
+std::string with_iscsi_port(const std::string& ip) {
+    return ip.find(':') == std::string::npos ? ip + ":3260" : "[" + ip + "]:3260";
+}
+
 /// "192.0.2.1:3260 [2001:db8::1]:3260"
 std::string portals(const Lun& lun) {
+    std::vector<std::string> all = lun.service_ips();
+    std::ranges::transform(all, all.begin(), with_iscsi_port);
+    return join(all, " ");
+}
+
+/// "rz1-a=192.0.2.1:3260,198.51.100.1:3260 rz2-a=...". Sorted, as a change restarts the target.
+std::string portals_by_node(const Lun& lun) {
     std::vector<std::string> all;
-    for (const Address& address : lun.addresses()) {
-        const bool six = address.ip.find(':') != std::string::npos;
-        all.push_back(six ? fmt::format("[{}]:3260", address.ip)
-                          : fmt::format("{}:3260", address.ip));
+    for (const Portal& portal : lun.portals()) {
+        if (portal.fabric == 0 || all.empty()) {
+            all.push_back(portal.node + "=" + with_iscsi_port(portal.ip));
+        } else {
+            all.back() += "," + with_iscsi_port(portal.ip);
+        }
+    }
+    std::ranges::sort(all);
+    return join(all, " ");
+}
+
+/// "INITIATOR,1+3,USER,FILE ..."
+std::string client_list(const Lun& lun) {
+    std::vector<std::string> all;
+    all.reserve(lun.target.clients.size());
+    for (const Client& client : lun.target.clients) {
+        all.push_back(fmt::format("{},{},{},{}", client.initiator,
+                                  join(split(volume_numbers(lun, client.volumes)), "+"),
+                                  client.chap_user, client.chap_secret_file));
     }
     return join(all, " ");
 }
 
-Xml target_resource(const Lun& lun, const Scores& scores) {
-    const std::string id = target_id(lun.name);
+Xml target_resource(const Lun& lun, int stickiness, const std::string& alua_role = {}) {
+    const std::string id = alua_role == "standby" ? portals_id(lun.name) : target_id(lun.name);
     Xml xml = primitive(id, "ocf", "twinsite", "iscsi-target");
     add_pairs(
         xml, "instance_attributes", fmt::format("{}-instance_attributes", id),
         {{"iqn", lun.target.iqn},
          {"luns", exported_devices(lun)},
-         {"portals", portals(lun)},
+         {"portals", lun.multipath() ? "" : portals(lun)},
+         {"alua_role", alua_role},
+         {"alua_portals", portals_by_node(lun)},
+         {"alua_id", lun.multipath() ? std::to_string(alua_id(lun)) : ""},
          {"implementation", lun.target.implementation},
          {"allowed_initiators", join(lun.target.initiators, " ")},
          {"incoming_username", lun.target.chap_secret_file.empty() ? "" : lun.target.chap_user},
          {"incoming_password_file", lun.target.chap_secret_file},
          {"grant_lun", volume_numbers(lun, {lun.target.grant_volume})},
          {"grant_enforce", lun.has_grants() && !lun.target.grant_enforce ? "false" : ""},
-         {"external_luns", volume_numbers(lun, lun.target.external_volumes)}});
+         {"external_luns", volume_numbers(lun, lun.target.external_volumes)},
+         {"grant_port", custom_grant_port(lun)},
+         {"clients", client_list(lun)},
+         {"reservation_luns", volume_numbers(lun, lun.target.reservation_volumes)}});
     add_operations(xml, {{.name = "start", .timeout = "60s"},
                          {.name = "stop", .timeout = "100s"},
                          {.name = "monitor", .interval = "10s", .timeout = "20s"}});
-    add_pairs(xml, "meta_attributes", fmt::format("{}-meta_attributes", id), member_meta(scores));
+    add_pairs(xml, "meta_attributes", fmt::format("{}-meta_attributes", id),
+              member_meta(stickiness));
     return xml;
 }
 
 Xml lun_group(const Lun& lun, const Scores& scores) {
     Xml group{"group", {{"id", lun_group_id(lun.name)}}, {}};
+    if (lun.multipath()) {
+        // The only member must be as sticky as an address and a target together.
+        group.add(target_resource(lun, 2 * scores.lun_member_stickiness, "active"));
+        return group;
+    }
     const auto add_addresses = [&] {
         group.add(address_resource(address_id(lun.name), lun.address, false, scores));
         if (!lun.second_address.ip.empty()) {
@@ -136,11 +177,11 @@ Xml lun_group(const Lun& lun, const Scores& scores) {
     // LIO binds its portal to the address and opens it last, so the address comes first. tgt
     // listens on every address, so there the address is the door and comes last.
     if (lun.target.implementation == "tgt") {
-        group.add(target_resource(lun, scores));
+        group.add(target_resource(lun, scores.lun_member_stickiness));
         add_addresses();
     } else {
         add_addresses();
-        group.add(target_resource(lun, scores));
+        group.add(target_resource(lun, scores.lun_member_stickiness));
     }
     return group;
 }
@@ -170,7 +211,32 @@ Xml tiebreaker_unpromoted(const Lun& lun) {
     return constraint;
 }
 
+Xml initiator_resource(const Lun& lun) {
+    const std::string id = initiator_id(lun.name);
+    Xml xml = primitive(id, "ocf", "twinsite", "iscsi-initiator");
+    add_pairs(
+        xml, "instance_attributes", id + "-instance_attributes",
+        {{"iqn", lun.target.iqn},
+         {"alua_portals", portals_by_node(lun)},
+         {"incoming_username", lun.target.chap_secret_file.empty() ? "" : lun.target.chap_user},
+         {"incoming_password_file", lun.target.chap_secret_file},
+         {"grants", lun.has_grants() ? "true" : "false"},
+         {"grant_port", custom_grant_port(lun)},
+         {"attribute", paths_attribute(lun)}});
+    add_operations(xml, {{.name = "start", .timeout = "30s"},
+                         {.name = "stop", .timeout = "30s"},
+                         {.name = "monitor", .interval = "10s", .timeout = "30s"}});
+    add_pairs(xml, "meta_attributes", id + "-meta_attributes", member_meta(1));
+    return xml;
+}
+
 } // namespace
+
+std::string custom_grant_port(const Lun& lun) {
+    return lun.has_grants() && lun.target.grant_port != Target{}.grant_port
+               ? std::to_string(lun.target.grant_port)
+               : "";
+}
 
 void add_lun(const Topology& topology, const Lun& lun, const Scores& scores, Section& resources,
              Section& constraints) {
@@ -207,6 +273,10 @@ void add_lun(const Topology& topology, const Lun& lun, const Scores& scores, Sec
                       {"then-action", "start"},
                       {"kind", "Mandatory"}},
                      {}});
+    if (lun.multipath()) {
+        add_portals(lun, target_resource(lun, 1, "standby"), scores, resources, constraints);
+        add_initiators(topology, lun, initiator_resource(lun), resources, constraints);
+    }
 }
 
 } // namespace twinsite::site::cib

@@ -24,7 +24,8 @@ std::string grant_targets(const Topology& topology) {
     std::vector<std::string> names;
     for (const Lun& lun : topology.luns) {
         if (lun.has_grants()) {
-            names.push_back(lun.target.iqn);
+            const std::string port = custom_grant_port(lun);
+            names.push_back(lun.target.iqn + (port.empty() ? "" : "=" + port));
         }
     }
     std::ranges::sort(names);
@@ -36,6 +37,7 @@ Xml vm_resource(const Topology& topology, const Vm& vm, const Scores& scores) {
     Xml xml = primitive(id, "ocf", "twinsite", "vm");
     add_pairs(xml, "instance_attributes", fmt::format("{}-instance_attributes", id),
               {{"config", vm.config},
+               {"hypervisor", topology.xen() ? topology.libvirt_uri() : ""},
                {"migration_transport", topology.migration.transport},
                {"migration_user", topology.migration.user},
                {"migration_network_suffix", topology.migration.network_suffix},
@@ -110,10 +112,14 @@ void add_lun_bonds(const Topology& topology, const Vm& vm, const Scores& scores,
     const std::string score =
         scores.vm_with_lun_infinite ? "INFINITY" : std::to_string(scores.vm_with_lun);
     for (const std::string& lun : vm.luns) {
-        if (std::any_of(topology.luns.begin(), topology.luns.end(),
-                        [&](const Lun& each) { return each.name == lun && each.converged(); })) {
+        const Lun* storage = topology.lun(lun);
+        if (storage != nullptr && storage->converged()) {
             bind_to_device(vm, lun, constraints);
             continue;
+        }
+        if (storage != nullptr && storage->multipath() &&
+            std::ranges::any_of(topology.nodes, &Node::compute)) {
+            constraints.add(after_initiator(*storage, vm));
         }
         const std::string pair = fmt::format("{}-{}", vm_id(vm.name), lun_group_id(lun));
         constraints.add({"rsc_colocation",

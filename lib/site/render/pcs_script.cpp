@@ -120,7 +120,9 @@ std::string location_command(const Xml& constraint, PcsSyntax syntax) {
 
 std::string colocation_command(const Xml& constraint, PcsSyntax syntax) {
     std::string text = fmt::format(
-        "p constraint colocation add {} with {}{} {}", constraint.get("rsc"),
+        "p constraint colocation add {}{} with {}{} {}",
+        constraint.has("rsc-role") ? fmt::format("{} ", constraint.get("rsc-role")) : "",
+        constraint.get("rsc"),
         constraint.has("with-rsc-role") ? fmt::format("{} ", constraint.get("with-rsc-role")) : "",
         constraint.get("with-rsc"), score_of(constraint, syntax));
     for (const char* option : {"node-attribute", "influence"}) {

@@ -1,6 +1,9 @@
+#include "lib/site/model/ours.hpp"
+
 #include <twinsite/base/copy_scores.hpp>
 #include <twinsite/base/text.hpp>
 #include <twinsite/site/ids.hpp>
+#include <twinsite/site/paths.hpp>
 #include <twinsite/site/site_map.hpp>
 
 #include <fmt/format.h>
@@ -191,18 +194,27 @@ bool runs_on(const ResourceState* mirror, std::string_view node) {
                        [&](const Instance& each) { return each.node == node; });
 }
 
+/// "" unless all of PARTS run on the same node.
+std::string common_node(const std::vector<const ResourceState*>& parts) {
+    const bool together = std::ranges::all_of(parts, [&](const ResourceState* part) {
+        return part != nullptr && !part->running.empty() &&
+               part->running.front().node == parts.front()->running.front().node;
+    });
+    return together && !parts.empty() ? parts.front()->running.front().node : "";
+}
+
 LunEntry lun_entry(const Lun& lun, const ClusterState& state, const Where& where) {
     LunEntry entry;
     entry.lun = &lun;
     const ResourceState* mirror = state.resource(mirror_id(lun.name));
-    const ResourceState* address = state.resource(address_id(lun.name));
-    const ResourceState* target = state.resource(target_id(lun.name));
+    std::vector<const ResourceState*> parts;
+    for (const std::string& id : service_resources(lun)) {
+        parts.push_back(state.resource(id));
+    }
+    entry.served_on = common_node(parts);
+    parts.insert(parts.begin(), mirror);
     if (mirror != nullptr) {
         entry.promoted_on = mirror->promoted_on();
-    }
-    if (address != nullptr && target != nullptr && !address->running.empty() &&
-        !target->running.empty() && address->running.front().node == target->running.front().node) {
-        entry.served_on = address->running.front().node;
     }
     if (lun.converged() && mirror != nullptr) {
         for (const Instance& instance : mirror->running) {
@@ -228,10 +240,7 @@ LunEntry lun_entry(const Lun& lun, const ClusterState& state, const Where& where
         entry.tiebreaker_missing =
             !runs_on(mirror, node) || where.place(node, lun.home) == Place::unknown;
     }
-    for (const ResourceState* part : {mirror, address, target}) {
-        if (lun.converged() && part != mirror) {
-            continue;
-        }
+    for (const ResourceState* part : parts) {
         if (part != nullptr) {
             entry.disabled = entry.disabled || part->disabled;
             entry.degraded = entry.degraded.empty() ? degraded_reason(*part) : entry.degraded;
@@ -285,6 +294,7 @@ SiteMap map_sites(const Topology& topology, const ClusterState& state) {
     std::unordered_map<std::string_view, std::string> lun_site;
     for (const Lun& lun : topology.luns) {
         map.luns.push_back(lun_entry(lun, state, where));
+        map_paths(topology, state, map.luns.back());
         // A converged LUN is on both sides: no VM can be apart from it.
         lun_site.emplace(lun.name, lun.converged() ? std::string() : map.luns.back().site);
     }
@@ -320,6 +330,9 @@ std::string missing_in(const SiteMap& map) {
             if (!copy.running || copy.state != CopyState::good) {
                 return fmt::format("{} on {}: {}", lun.lun->name, copy.node,
                                    copy.running ? to_string(copy.state) : "its mirror is stopped");
+            }
+            if (std::string why = why_unreachable(lun, copy.node); !why.empty() && !lun.disabled) {
+                return why;
             }
         }
         if (lun.tiebreaker_missing) {

@@ -1,6 +1,7 @@
 #include "lib/site/status/site_map_parts.hpp"
 
 #include <twinsite/base/markup.hpp>
+#include <twinsite/site/paths.hpp>
 
 #include <fmt/format.h>
 
@@ -170,6 +171,12 @@ private:
                 copies += fmt::format("<br>{} <span class=\"{}\">tiebreaker{}</span>",
                                       escape_markup(node), lun.tiebreaker_missing ? "bad" : "ok",
                                       lun.tiebreaker_missing ? ", missing" : "");
+            }
+            for (const Portal& portal : lun.lun->portals()) {
+                const PortalSummary paths = summarize_paths(lun, portal);
+                copies += fmt::format("<br>{}, fabric {} <span class=\"{}\">{}</span>",
+                                      escape_markup(portal.node), portal.fabric + 1,
+                                      paths.healthy ? "ok" : "warn", escape_markup(paths.text));
             }
             out_ += fmt::format(
                 "<tr><td><span class=\"vm {}\">{}</span></td><td data-label=\"home:\">{}</td>"

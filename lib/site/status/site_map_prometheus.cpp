@@ -98,6 +98,32 @@ std::string mirrors(const SiteMap& map) {
     return out;
 }
 
+/// A path whose state is unknown has no value.
+std::string path_metrics(const SiteMap& map) {
+    std::string up;
+    std::string active;
+    for (const LunEntry& lun : map.luns) {
+        for (const PathEntry& path : lun.paths) {
+            if (path.state == PathState::unknown) {
+                continue;
+            }
+            if (up.empty()) {
+                head(up, "ha_cluster_twinsite_path_up", "1 when the host reaches the portal");
+                head(active, "ha_cluster_twinsite_path_active", "1 when the path can carry I/O");
+            }
+            const std::string labels =
+                fmt::format(R"({{lun="{}",host="{}",node="{}",fabric="{}"}})",
+                            prometheus_label(lun.lun->name), prometheus_label(path.host),
+                            prometheus_label(path.portal.node), path.portal.fabric + 1);
+            up += fmt::format("ha_cluster_twinsite_path_up{} {:d}\n", labels,
+                              path.state != PathState::down);
+            active += fmt::format("ha_cluster_twinsite_path_active{} {:d}\n", labels,
+                                  path.state == PathState::active);
+        }
+    }
+    return up + active;
+}
+
 std::string headroom(const SiteMap& map) {
     std::string out;
     head(out, "ha_cluster_twinsite_headroom_mib",
@@ -193,6 +219,7 @@ std::string to_prometheus(const SiteMap& map, const std::vector<Finding>& findin
         }
     }
     out += mirrors(map);
+    out += path_metrics(map);
     out += headroom(map);
     head(out, "ha_cluster_twinsite_vm_at_home", "1 when the VM runs in its home site");
     for (const VmEntry& vm : map.vms) {

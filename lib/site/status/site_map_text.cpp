@@ -1,6 +1,7 @@
 #include "lib/site/status/site_map_parts.hpp"
 
 #include <twinsite/base/table.hpp>
+#include <twinsite/site/paths.hpp>
 #include <twinsite/site/site_map.hpp>
 
 #include <fmt/format.h>
@@ -88,6 +89,14 @@ void add_lun(const SiteMap& map, const LunEntry& lun, std::vector<Row>& rows) {
                         {fmt::format("tiebreaker on {}", node)},
                         {lun.tiebreaker_missing ? "missing" : "running",
                          lun.tiebreaker_missing ? Tone::warning : Tone::good}});
+    }
+    for (const Portal& portal : lun.lun->portals()) {
+        const PortalSummary paths = summarize_paths(lun, portal);
+        rows.push_back({{""},
+                        {""},
+                        {fmt::format("fabric {} to {}", portal.fabric + 1, portal.node)},
+                        {fmt::format("{} {}", portal.ip, paths.text),
+                         paths.healthy ? Tone::good : Tone::warning}});
     }
 }
 

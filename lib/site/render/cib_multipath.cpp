@@ -1,0 +1,80 @@
+// The clones of a LUN with fixed portals, and their constraints.
+#include "lib/site/render/cib_parts.hpp"
+
+#include <twinsite/site/ids.hpp>
+
+#include <fmt/format.h>
+
+namespace twinsite::site::cib {
+
+namespace {
+
+void add_path_clone(const std::string& id, Xml member, const std::vector<std::string>& nodes,
+                    Section& resources, Section& constraints) {
+    Xml clone{"clone", {{"id", id}}, {}};
+    clone.add(std::move(member));
+    add_pairs(clone, "meta_attributes", id + "-meta_attributes",
+              {{"clone-max", std::to_string(nodes.size())}, {"interleave", "true"}});
+    resources.add(std::move(clone));
+    constraints.add(only_on(fmt::format("{}nodes-{}", constraint_prefix, id), id, nodes));
+}
+
+Xml path_order(const std::string& first, const std::string& then, const char* kind) {
+    return {"rsc_order",
+            {{"id", fmt::format("{}order-{}-{}", constraint_prefix, then, first)},
+             {"first", first},
+             {"then", then},
+             {"kind", kind}},
+            {}};
+}
+
+/// With influence, Pacemaker 2.1 restarts both instances of the portals when one fails.
+Xml colocation_with_portals(const std::string& resource, const Lun& lun, const std::string& score) {
+    return {"rsc_colocation",
+            {{"id", fmt::format("{}portals-{}", constraint_prefix, resource)},
+             {"rsc", resource},
+             {"with-rsc", portals_clone_id(lun.name)},
+             {"score", score},
+             {"influence", "false"}},
+            {}};
+}
+
+} // namespace
+
+void add_portals(const Lun& lun, Xml standby, const Scores& scores, Section& resources,
+                 Section& constraints) {
+    const std::string portals = portals_clone_id(lun.name);
+    const std::string mirror = mirror_clone_id(lun.name);
+    const std::string group = lun_group_id(lun.name);
+    std::vector<std::string> nodes = lun.members();
+    std::erase(nodes, lun.mirror.tiebreaker);
+    add_path_clone(portals, std::move(standby), nodes, resources, constraints);
+    // The standby target reads the size of the local DRBD device.
+    constraints.add(path_order(mirror, portals, "Mandatory"));
+    constraints.add(path_order(portals, group, "Mandatory"));
+    constraints.add(colocation_with_portals(group, lun, "INFINITY"));
+    // At INFINITY, Pacemaker would also stop the unpromoted replica on a node without portals.
+    Xml promotion = colocation_with_portals(mirror, lun, std::to_string(scores.lun_with_portals));
+    promotion.set("rsc-role", "Promoted");
+    constraints.add(std::move(promotion));
+}
+
+void add_initiators(const Topology& topology, const Lun& lun, Xml initiator, Section& resources,
+                    Section& constraints) {
+    std::vector<std::string> hosts;
+    for (const Node& node : topology.nodes) {
+        if (node.compute) {
+            hosts.push_back(node.name);
+        }
+    }
+    if (!hosts.empty()) {
+        add_path_clone(initiator_clone_id(lun.name), std::move(initiator), hosts, resources,
+                       constraints);
+    }
+}
+
+Xml after_initiator(const Lun& lun, const Vm& vm) {
+    return path_order(initiator_clone_id(lun.name), vm_id(vm.name), "Optional");
+}
+
+} // namespace twinsite::site::cib
