@@ -1,6 +1,7 @@
 #include "lib/operations/disks/block_copy.hpp"
 
 #include "lib/operations/disks/switchover.hpp"
+#include "lib/operations/multipath/volumes.hpp"
 
 #include <twinsite/backup/zero_trim.hpp>
 #include <twinsite/base/text.hpp>
@@ -42,9 +43,9 @@ Result<std::optional<site::Xml>> copy_job_of(Session& host, const site::Xml& dom
 }
 
 /// Whether a completed guest write can be read at the same offset on the storage node.
-bool is_raw_network_disk(const site::Xml& disk) {
+bool is_raw_remote_disk(const site::Xml& disk, const site::Lun& lun) {
     const site::Xml* driver = disk.child("driver");
-    return disk.get("type") == "network" &&
+    return (lun.multipath() ? writes_bypass_host_cache(disk) : disk.get("type") == "network") &&
            (driver == nullptr || !driver->has("type") || driver->get("type") == "raw");
 }
 
@@ -68,7 +69,7 @@ Status BlockCopy::prepare() {
     const auto replicas = TRY(replica_space(nodes, *to_.volume));
     if (from_.volume != nullptr && !to_.lun->converged() &&
         replicas.size() == to_.volume->replicas.size() &&
-        is_raw_network_disk(*site::disk_called(domain_, from_.device))) {
+        is_raw_remote_disk(*site::disk_called(domain_, from_.device), *from_.lun)) {
         chunk_ = discard_granularity(replicas);
     }
     std::int64_t needed = bytes_;

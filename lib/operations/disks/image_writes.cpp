@@ -47,6 +47,11 @@ ImageWrites::ImageWrites(NodeSessions& nodes, std::vector<backup::Snapshot> sour
 
 Status ImageWrites::add(const backup::Image& image, const site::DomainDisk& disk,
                         bool shares_volume) {
+    if (const site::Client* client = disk.lun->client_of(*disk.volume)) {
+        return fail(ErrorKind::conflict,
+                    fmt::format("{} is exported to {}; run \"twinsite volume unexport\" first",
+                                disk.place, client->initiator));
+    }
     const auto live = TRY(read_cluster(env_));
     const std::string name = TRY(promoted_on(live.state, *disk.lun));
     Session* promoted = TRY(nodes_.open(name));
@@ -54,8 +59,8 @@ Status ImageWrites::add(const backup::Image& image, const site::DomainDisk& disk
     TRY(check_fits({disk.lun, disk.volume}, room, image.bytes));
     Write write{image, disk.lun, disk.volume};
     // Other slices of the volume may belong to running VMs.
-    const site::ResourceState* address = live.state.resource(site::address_id(disk.lun->name));
-    write.revokes_grants = !shares_volume && address != nullptr && !address->running.empty();
+    const site::ResourceState* target = live.state.resource(site::target_id(disk.lun->name));
+    write.revokes_grants = !shares_volume && target != nullptr && !target->running.empty();
     write.target.progress = [this, name, what = image.name, total = image.bytes](
                                 std::int64_t done) { report_bytes(env_, name, what, done, total); };
     write.space = TRY(replica_space(nodes_, *disk.volume));

@@ -2,6 +2,7 @@
 #include "lib/operations/disks/block_copy.hpp"
 #include "lib/operations/disks/storage.hpp"
 #include "lib/operations/disks/switchover.hpp"
+#include "lib/operations/multipath/volumes.hpp"
 
 #include <twinsite/base/text.hpp>
 #include <twinsite/operations/disks/space.hpp>
@@ -155,6 +156,9 @@ private:
         const std::string node = TRY(find_host());
         Session host = TRY(env_.remote.open_session(node));
         TRY(check_runs_as_configured(host, topology_, domain_));
+        if (const site::Lun* lun = topology_.lun(how_.to.substr(0, how_.to.find('/')))) {
+            TRY(check_movable_to(host, domain_, device, *lun));
+        }
         return copyable_bytes(host, domain_, device);
     }
 
@@ -174,6 +178,8 @@ private:
         BlockCopy copy(env_, domain_, from, to, bytes);
         TRY(copy.prepare());
         plan.host = TRY(find_host());
+        const bool multipath =
+            to.lun->multipath() || (from.lun != nullptr && from.lun->multipath());
         // It outlives this process, should that be killed.
         Session guard = TRY(env_.remote.open_session(env_.node));
         std::optional<Session> standby;
@@ -192,7 +198,18 @@ private:
         // At worst they find nothing to do.
         static_cast<void>(guard.commit());
         static_cast<void>(standby && standby->commit());
+        if (multipath) {
+            log_out_of_unused(plan, from.place);
+        }
         return moved;
+    }
+
+    /// Otherwise the host does so some minutes later.
+    void log_out_of_unused(const site::DiskMove& plan, const std::string& from) {
+        if (auto host = env_.remote.open_session(plan.host); host && read_files()) {
+            release_multipath_volumes(env_, *host, topology_, domain_,
+                                      {{plan.device, from}, {plan.device, plan.to}});
+        }
     }
 
     /// Says which disk counts, also when the guard or the node that stands by was first to end it.
@@ -211,8 +228,11 @@ private:
         site::Xml disk =
             site::moved_disk(*site::disk_called(domain_, device), plan, *to.lun, *to.volume);
         Session host = TRY(session_for_move(env_, plan.host, name_));
+        TRY(attach_multipath_volume(host, domain_, to));
         const std::string initiator =
-            TRY(grant_writer(env_, *to.lun, *to.volume, domain_.child("name")->text));
+            TRY(to.lun->multipath()
+                    ? std::string()
+                    : grant_writer(env_, *to.lun, *to.volume, domain_.child("name")->text));
         if (!initiator.empty()) {
             disk.ensure("source").ensure("initiator").ensure("iqn").set("name", initiator);
         }

@@ -19,8 +19,13 @@ Result<grant::Reply> ask_about_volume(Environment& env, const site::Lun& lun,
     const bool external = std::ranges::count(lun.target.external_volumes, volume.name) > 0;
     request.grants = {{.claim = {static_cast<std::uint64_t>(volume.number),
                                  external ? grant::Access::shared : grant::Access::exclusive}}};
+    grant::Endpoint endpoint{lun.address.ip, lun.target.iqn,
+                             static_cast<std::uint16_t>(lun.target.grant_port)};
+    if (lun.multipath()) {
+        set_grant_hosts(endpoint, lun.service_ips());
+    }
     grant::NetworkClient client(env.clock, env.path(grant::default_key_file));
-    return grant::ask_with_retries(client, {lun.address.ip, lun.target.iqn}, request, env.clock,
+    return grant::ask_with_retries(client, endpoint, request, env.clock,
                                    env.deadline(grant_change_timeout))
         .map_error([&](const Error& error) {
             return error.in("grant for " + site::volume_name(lun, volume));
@@ -32,13 +37,7 @@ Result<grant::Targets> requested_targets(Environment& env, const AcquireGrantsRe
         return or_bad_request(grant::parse_targets(join(request.targets, " ")));
     }
     const site::Topology topology = TRY(load_topology(env));
-    grant::Targets targets;
-    for (const site::Lun& lun : topology.luns) {
-        if (lun.has_grants()) {
-            targets.emplace(lun.target.iqn, grant::default_port);
-        }
-    }
-    return targets;
+    return grant_targets_in(topology);
 }
 
 Status write_granted_xml(Environment& env, const AcquireGrantsRequest& request,
@@ -98,7 +97,8 @@ Result<Plan> plan(Environment& env, const AcquireGrantsRequest& request) {
     std::erase_if(holdings,
                   [&](const grant::Holding& each) { return !targets.contains(each.endpoint.iqn); });
     if (holdings.empty()) {
-        return bad_request(request.file + " has no disk on a LUN that issues grants");
+        return bad_request(request.file + " has no disk on a LUN that issues grants; for multipath "
+                                          "devices, use \"twinsite-multipath acquire\"");
     }
     const std::string& name = holdings.front().grants.front().owner;
     if (name.empty() == request.domain.empty()) {

@@ -46,6 +46,16 @@ Step registration_step(Environment& env, const GrantingTarget& target, const std
             }};
 }
 
+Step host_registration_step(Environment& env, const std::string& resource,
+                            const deploy::Step& command) {
+    return {.node = command.node, .name = command.what, .run = [&env, resource, command] {
+                if (const auto done = env.remote.run_ok(command.node, command.program); !done) {
+                    report_unregistered(env, resource, done.error().message);
+                }
+                return Status();
+            }};
+}
+
 Status plan_target_recovery(Environment& env, const Live& live, const GrantingTarget& target,
                             bool overwrite, Plan& steps) {
     const grant::Reply listed = TRY(grants_on(env, target));
@@ -69,6 +79,12 @@ Status plan_target_recovery(Environment& env, const Live& live, const GrantingTa
             report_unregistered(env, id, verdict.reason);
         } else if (verdict.standing != grant::Standing::held) {
             steps.add(registration_step(env, target, id, **holding));
+        }
+        const auto command = multipath_registration(env, live, id, parameters, target);
+        if (!command) {
+            report_unregistered(env, id, command.error().message);
+        } else if (*command) {
+            steps.add(host_registration_step(env, id, **command));
         }
     }
     return {};
@@ -115,7 +131,9 @@ Status check_lun_ready(Environment& env, const site::Topology& topology, const L
         if (!holding) {
             return fail(holding.error().in(vm.name));
         }
-        if (*holding && grant::verdict_on(**holding, listed).standing != grant::Standing::held) {
+        const auto pending = TRY(multipath_registration(env, live, id, parameters[id], target));
+        if (pending ||
+            (*holding && grant::verdict_on(**holding, listed).standing != grant::Standing::held)) {
             return fail(ErrorKind::conflict,
                         grant::with_recovery_hint(vm.name + " is running without a grant"));
         }

@@ -1,6 +1,9 @@
 #include "lib/operations/grants/resources.hpp"
 
+#include "lib/operations/multipath/volumes.hpp"
+
 #include <twinsite/base/file.hpp>
+#include <twinsite/base/scsi_identity.hpp>
 #include <twinsite/base/text.hpp>
 #include <twinsite/site/ids.hpp>
 
@@ -36,6 +39,35 @@ std::string grant_service_host(const std::string& portals, const site::ResourceS
                                                                    : address;
 }
 
+void add_alua_portals(GrantingTarget& target, site::Values& parameters) {
+    auto addresses = split(parameters["alua_portals"], " \t\n,");
+    if (addresses.empty()) {
+        return;
+    }
+    for (std::string& portal : addresses) { // the first of a node begins with "NODE="
+        portal = grant_service_host(portal.substr(portal.find('=') + 1), nullptr);
+    }
+    set_grant_hosts(target.endpoint, addresses);
+    for (const std::string& volume : split(parameters["luns"])) {
+        const auto number = parse_integer(volume.substr(0, volume.find('=')), 0, UINT16_MAX);
+        target.multipath_ids.push_back(scsi::naa_of_serial(scsi::derived_serial(
+            target.endpoint.iqn, static_cast<std::uint64_t>(number.value_or(0)))));
+    }
+}
+
+/// "" if it is stopped.
+Result<std::string> node_of_instance(const Live& live, const std::string& resource) {
+    const site::ResourceState* state = live.state.resource(resource);
+    if (state == nullptr || state->running.empty()) {
+        return "";
+    }
+    const site::NodeState* node = live.state.node(state->running.front().node);
+    if (state->running.size() > 1 || node == nullptr || !node->online || node->unclean) {
+        return fail(ErrorKind::conflict, "it is active on several nodes, or on one that is lost");
+    }
+    return node->name;
+}
+
 Result<std::string> live_xml_on(Environment& env, const std::string& node,
                                 site::Values& parameters) {
     auto config = read_file(env.path(parameters["config"]));
@@ -58,13 +90,28 @@ std::map<std::string, site::Values> parameters_by_resource(const site::Xml& cib,
     return found;
 }
 
+grant::Targets grant_targets_in(const site::Topology& topology) {
+    grant::Targets targets;
+    for (const site::Lun& lun : topology.luns) {
+        if (lun.has_grants()) {
+            targets.emplace(lun.target.iqn, static_cast<std::uint16_t>(lun.target.grant_port));
+        }
+    }
+    return targets;
+}
+
+void set_grant_hosts(grant::Endpoint& endpoint, const std::vector<std::string>& addresses) {
+    endpoint.host = addresses.front();
+    endpoint.other_hosts.assign(addresses.begin() + 1, addresses.end());
+}
+
 Result<std::vector<GrantingTarget>> granting_targets(Environment& env, const Live& live,
                                                      const std::string& lun) {
     std::vector<GrantingTarget> targets;
     for (auto& [id, parameters] : parameters_by_resource(live.cib, "iscsi-target")) {
         const bool named =
             lun.empty() || lun == id || site::target_id(lun) == id || lun == parameters["iqn"];
-        if (!named || parameters["grant_lun"].empty()) {
+        if (!named || parameters["grant_lun"].empty() || parameters["alua_role"] == "standby") {
             continue;
         }
         parameters.emplace("grant_key_file", grant::default_key_file);
@@ -75,6 +122,7 @@ Result<std::vector<GrantingTarget>> granting_targets(Environment& env, const Liv
                             parameters["iqn"], static_cast<std::uint16_t>(port)},
                            std::make_shared<grant::NetworkClient>(
                                env.clock, env.path(parameters["grant_key_file"]))});
+        add_alua_portals(targets.back(), parameters);
     }
     if (targets.empty() && !lun.empty()) {
         return bad_request(fmt::format(
@@ -88,15 +136,11 @@ Result<std::optional<grant::Holding>> running_holding(Environment& env, const Li
                                                       const std::string& resource,
                                                       site::Values parameters,
                                                       const grant::Endpoint& target) {
-    const site::ResourceState* state = live.state.resource(resource);
-    if (state == nullptr || state->running.empty()) {
+    const std::string node = TRY(node_of_instance(live, resource));
+    if (node.empty()) {
         return std::nullopt;
     }
-    const site::NodeState* node = live.state.node(state->running.front().node);
-    if (state->running.size() > 1 || node == nullptr || !node->online || node->unclean) {
-        return fail(ErrorKind::conflict, "it is active on several nodes, or on one that is lost");
-    }
-    const std::string xml = TRY(live_xml_on(env, node->name, parameters));
+    const std::string xml = TRY(live_xml_on(env, node, parameters));
     const auto holdings = TRY(grant::holdings_of(xml, {{target.iqn, target.port}}));
     for (const grant::Holding& holding : holdings) {
         if (holding.endpoint.iqn == target.iqn) {
@@ -104,6 +148,34 @@ Result<std::optional<grant::Holding>> running_holding(Environment& env, const Li
         }
     }
     return std::nullopt;
+}
+
+Result<std::optional<deploy::Step>> multipath_registration(Environment& env, const Live& live,
+                                                           const std::string& resource,
+                                                           site::Values parameters,
+                                                           const GrantingTarget& target) {
+    const std::string node = TRY(node_of_instance(live, resource));
+    if (node.empty() || target.multipath_ids.empty()) {
+        return std::nullopt;
+    }
+    const std::string xml = TRY(live_xml_on(env, node, parameters));
+    if (std::ranges::none_of(target.multipath_ids, [&](const std::string& id) {
+            return xml.find(id) != std::string::npos;
+        })) {
+        return std::nullopt;
+    }
+    site::Xml domain = TRY(cluster::parse_xml(xml));
+    const auto helper = [&](const char* verb) {
+        return deploy::Program{
+            {multipath_helper, verb, domain.ensure("name").text}, {}, 2 * grant_change_timeout};
+    };
+    if (trim(TRY(env.remote.run(node, helper("standing"))).out) == "held") {
+        return std::nullopt;
+    }
+    return deploy::Step{
+        node,
+        fmt::format("register the multipath devices of {} with {}", resource, target.resource),
+        helper("adopt")};
 }
 
 } // namespace twinsite::operations

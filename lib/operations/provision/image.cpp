@@ -1,10 +1,13 @@
 #include "lib/operations/provision/image.hpp"
 
+#include "lib/operations/multipath/volumes.hpp"
+
 #include <twinsite/base/file.hpp>
 #include <twinsite/base/json_input.hpp>
 #include <twinsite/base/text.hpp>
 #include <twinsite/operations/disks/guests.hpp>
 #include <twinsite/operations/grants.hpp>
+#include <twinsite/operations/live.hpp>
 #include <twinsite/process/watched.hpp>
 #include <twinsite/site/domain.hpp>
 #include <twinsite/site/domain_edit.hpp>
@@ -21,6 +24,7 @@ namespace {
 
 constexpr std::chrono::minutes image_query_timeout{10};
 constexpr std::chrono::minutes volume_export_timeout{2};
+constexpr std::chrono::seconds fabric_probe_timeout{20};
 
 /// VERB: info, measure or check.
 process::Command image_query(std::vector<std::string> verb, const std::string& path) {
@@ -112,9 +116,20 @@ Result<SourceImage> read_image_facts(Environment& env, const std::string& name) 
     return image;
 }
 
-std::string iscsi_portal_of(const site::Lun& lun) {
-    const std::string& ip = lun.address.ip;
-    return ip.find(':') == std::string::npos ? ip : fmt::format("[{}]", ip);
+/// QEMU's initiator knows no ALUA, so it must log in to the node that serves the LUN.
+Result<std::vector<std::string>> serving_addresses(Environment& env, const site::Lun& lun) {
+    if (!lun.multipath()) {
+        return std::vector{lun.address.ip};
+    }
+    const Live live = TRY(read_cluster(env));
+    const std::string node = TRY(promoted_on(live.state, lun));
+    std::vector<std::string> addresses;
+    for (const site::Portal& portal : lun.portals()) {
+        if (portal.node == node) {
+            addresses.push_back(portal.ip);
+        }
+    }
+    return addresses;
 }
 
 /// Runs qemu-img with OPTIONS, then SOURCES, then DISK as its arguments. GRANTED: the initiator
@@ -122,7 +137,7 @@ std::string iscsi_portal_of(const site::Lun& lun) {
 Result<process::Command> volume_command(const std::vector<std::string>& options,
                                         const std::vector<std::string>& sources,
                                         const NamedDisk& disk, const std::string& vm,
-                                        const std::string& granted) {
+                                        const std::string& granted, const std::string& address) {
     // If this process is killed, no writer may remain when the next attempt starts the VM.
     process::Command command{
         .argv = {"setpriv", "--pdeathsig", "KILL", "qemu-img"}, .input = {}, .environment = {}};
@@ -131,7 +146,7 @@ Result<process::Command> volume_command(const std::vector<std::string>& options,
     const site::Target& target = disk.lun->target;
     Json file{{"driver", "iscsi"},
               {"transport", "tcp"},
-              {"portal", iscsi_portal_of(*disk.lun) + ":3260"},
+              {"portal", iscsi_portal(address)},
               {"target", target.iqn},
               {"lun", std::to_string(disk.volume->number)}};
     if (!granted.empty()) {
@@ -150,6 +165,29 @@ Result<process::Command> volume_command(const std::vector<std::string>& options,
     argv.push_back(disk.lun->converged() ? disk.volume->device
                                          : "json:" + Json{{"file", file}}.dump());
     return command;
+}
+
+struct ReachedVolume {
+    std::string address;
+    std::int64_t bytes = 0;
+};
+
+/// Over the first fabric that works.
+Result<ReachedVolume> reach_volume(Environment& env, const NamedDisk& disk, const std::string& vm) {
+    const std::string granted = TRY(grant_reader(env, *disk.lun));
+    const auto addresses = TRY(serving_addresses(env, *disk.lun));
+    Error error{ErrorKind::unreachable, "the promoted node has no portal"};
+    for (const std::string& address : addresses) {
+        const auto command = TRY(
+            volume_command({"info", "--output=json", "-f", "raw"}, {}, disk, vm, granted, address));
+        const auto info = image_report(
+            env, command, addresses.size() > 1 ? fabric_probe_timeout : volume_export_timeout);
+        if (info) {
+            return ReachedVolume{address, info->value("virtual-size", std::int64_t{0})};
+        }
+        error = info.error();
+    }
+    return fail(error);
 }
 
 /// The reason in a message of qemu-img, without the options that it quotes.
@@ -186,23 +224,21 @@ Status check_image_fits(const SourceImage& image, const NamedDisk& disk, std::in
 }
 
 std::string volume_location(const NamedDisk& disk) {
-    return disk.lun->converged() ? disk.volume->device
-                                 : fmt::format("iscsi://{}/{}/{}", iscsi_portal_of(*disk.lun),
-                                               disk.lun->target.iqn, disk.volume->number);
+    if (disk.lun->converged()) {
+        return disk.volume->device;
+    }
+    const std::string portal =
+        disk.lun->multipath() ? "ACTIVE-PORTAL" : iscsi_portal(disk.lun->address.ip);
+    return fmt::format("iscsi://{}/{}/{}", portal.substr(0, portal.rfind(':')),
+                       disk.lun->target.iqn, disk.volume->number);
 }
 
 Result<std::int64_t> probe_volume(Environment& env, const NamedDisk& disk, const std::string& vm,
                                   bool is_new) {
-    const auto probe = [&]() -> Result<Json> {
-        const std::string granted = TRY(grant_reader(env, *disk.lun));
-        const auto command =
-            TRY(volume_command({"info", "--output=json", "-f", "raw"}, {}, disk, vm, granted));
-        return image_report(env, command, volume_export_timeout);
-    };
-    Result<Json> info;
+    Result<ReachedVolume> info;
     const bool ended =
         poll_until(env.clock, env.deadline(volume_export_timeout), Milliseconds(2000), [&] {
-            info = probe();
+            info = reach_volume(env, disk, vm);
             return info.has_value() || !is_new;
         });
     if (!ended || !info) {
@@ -211,7 +247,7 @@ Result<std::int64_t> probe_volume(Environment& env, const NamedDisk& disk, const
                                 "status\") and reachable from this host",
                                 volume_location(disk), volume_error_reason(info.error().message)));
     }
-    return info->value("virtual-size", std::int64_t{0});
+    return info->bytes;
 }
 
 Status write_image(Environment& env, const SourceImage& image, const NamedDisk& disk,
@@ -223,7 +259,11 @@ Status write_image(Environment& env, const SourceImage& image, const NamedDisk& 
         convert.emplace_back("--target-is-zero");
     }
     const std::string granted = TRY(grant_writer(env, *disk.lun, *disk.volume, import_owner));
-    const auto command = TRY(volume_command(convert, {image.path}, disk, vm, granted));
+    std::string address = disk.lun->address.ip;
+    if (disk.lun->multipath()) {
+        address = TRY(reach_volume(env, disk, vm)).address;
+    }
+    const auto command = TRY(volume_command(convert, {image.path}, disk, vm, granted, address));
     // Time for a LUN failover, and for one per cent of the image at 1 MiB/s.
     const Milliseconds patience =
         std::chrono::minutes(10) + std::chrono::seconds((image.bytes >> 20) / 100);

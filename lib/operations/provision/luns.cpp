@@ -1,7 +1,9 @@
 // Adds or grows a LUN or a volume while the others stay online.
+#include "lib/operations/multipath/volumes.hpp"
 #include "lib/operations/provision/stages.hpp"
 
 #include <twinsite/base/text.hpp>
+#include <twinsite/base/value_rules.hpp>
 #include <twinsite/config/topology_file.hpp>
 #include <twinsite/deploy/node_files.hpp>
 #include <twinsite/operations/disks/guests.hpp>
@@ -18,12 +20,36 @@ namespace twinsite::operations {
 
 namespace {
 
+/// TEXT is NODE=ADDRESS,NODE=ADDRESS.
+Result<site::Fabric> parse_fabric(const site::Topology& topology, const std::string& text) {
+    site::Fabric fabric;
+    const auto words = split(text, ", ");
+    for (const std::string& word : words) {
+        const std::size_t equals = word.find('=');
+        if (equals == std::string::npos) {
+            break;
+        }
+        const std::string node = word.substr(0, equals);
+        if (topology.node(node) == nullptr) {
+            return bad_request("--portals: " + no_such("node", node, {}));
+        }
+        fabric[node] = word.substr(equals + 1);
+        TRY(or_bad_request(value_rules::unicast_address(fabric[node])));
+    }
+    if (words.size() != 2 || fabric.size() != 2) {
+        return bad_request(fmt::format("--portals takes one address of each of the two storage "
+                                       "nodes, as NODE=ADDRESS,NODE=ADDRESS, not \"{}\"",
+                                       printable(text, 200)));
+    }
+    return fabric;
+}
+
 /// A cluster that uses grants gets them for a new LUN too.
 site::Lun with_grant_volume(Environment& env, site::Topology topology, site::Lun lun) {
     lun.target.grant_volume.clear();
     lun.target.external_volumes.clear();
     lun.target.grant_enforce = true;
-    if (lun.converged() || std::ranges::none_of(topology.luns, &site::Lun::has_grants)) {
+    if (!lun.has_target() || std::ranges::none_of(topology.luns, &site::Lun::has_grants)) {
         return lun;
     }
     topology.luns.push_back(lun);
@@ -63,6 +89,11 @@ Status grow_disk(Environment& env, const site::Topology& topology, const std::st
     machines.look(Machines::Scope::storage);
     TRY(machines.all_reachable());
     const std::int64_t bytes = TRY(grow_mirror(machines, topology, disk));
+    TRY(resize_multipath_volume(env, topology, disk, bytes));
+    if (topology.xen()) { // libvirt's driver has no blockresize
+        env.reporter.note("A running Xen guest may need a restart to see the new size.");
+        return {};
+    }
     const Live live = TRY(read_cluster(env));
     return machines.take(guest_resizes(topology, disk, live.state, bytes));
 }
@@ -117,7 +148,11 @@ Result<Plan> plan(Environment& env, const AddLunRequest& request) {
                      std::ranges::count(topology.luns, request.lun.name, &site::Lun::name) > 0)) {
         return plan_rollout(env, {request.use_disks, unchanged});
     }
-    site::Lun lun = TRY(or_bad_request(site::new_lun(topology, request.lun)));
+    site::LunWish wanted = request.lun;
+    for (const std::string& fabric : request.portals) {
+        wanted.portals.push_back(TRY(parse_fabric(topology, fabric)));
+    }
+    site::Lun lun = TRY(or_bad_request(site::new_lun(topology, wanted)));
     lun = with_grant_volume(env, topology, lun);
     if (lun.mirror.drbd == topology.drbd) {
         lun.mirror.drbd.clear(); // it follows the cluster's

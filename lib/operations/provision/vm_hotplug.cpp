@@ -1,5 +1,8 @@
 #include "lib/operations/provision/vm_hotplug.hpp"
 
+#include "lib/operations/grants/resources.hpp"
+#include "lib/operations/multipath/volumes.hpp"
+
 #include <twinsite/grant/domain.hpp>
 #include <twinsite/site/hardware_edit.hpp>
 
@@ -69,15 +72,15 @@ Result<deploy::Program> source_command(site::Xml live, const site::HardwareChang
     return command;
 }
 
-Result<std::string> with_disk_grant(Environment& env, grant::Client& grants,
+/// Makes the volume PLACE usable by LIVE, and returns DISK, its XML, for attach-device.
+Result<std::string> with_disk_grant(Environment& env, Session& host, grant::Client& grants,
                                     const site::Topology& topology, const site::Xml& live,
-                                    const std::string& disk) {
-    grant::Targets targets;
-    for (const site::Lun& lun : topology.luns) {
-        if (lun.has_grants()) {
-            targets.emplace(lun.target.iqn, grant::default_port);
-        }
+                                    const std::string& place, const std::string& disk) {
+    if (const auto volume = find_disk(topology, place); volume && volume->lun->multipath()) {
+        TRY(attach_multipath_volume(host, live, *volume));
+        return disk;
     }
+    const grant::Targets targets = grant_targets_in(topology);
     const Deadline deadline = env.deadline(hotplug_grant_timeout);
     return grant::acquire_for_device(grants, disk, live.child("name")->text, targets,
                                      {env.clock, deadline});
@@ -181,6 +184,7 @@ Result<std::vector<PendingHardware>> hotplug(Environment& env, Session& host, gr
     site::Xml live = TRY(live_domain(host, goal.domain));
     const auto differences = [&] { return site::hardware_changes(topology, live, goal.domain); };
     std::map<HardwareKey, std::string> reasons;
+    auto attached = site::domain_disks(topology, live);
     for (const site::HardwareChange& change : differences()) {
         // If the guest has restarted and has the disk already, a new grant would lock it out.
         if (std::ranges::count(differences(), change) == 0) {
@@ -194,7 +198,9 @@ Result<std::vector<PendingHardware>> hotplug(Environment& env, Session& host, gr
         }
         env.reporter.activity(host.name(), site::to_text(change));
         if (change.kind == "disk" && change.from.empty()) {
-            command->input = TRY(with_disk_grant(env, grants, topology, live, command->input));
+            command->input =
+                TRY(with_disk_grant(env, host, grants, topology, live, change.to, command->input));
+            attached.push_back({change.device, change.to});
         }
         const Status done = run_hotplug_command(host, live, change, *command);
         if (!done && done.error().kind != ErrorKind::internal) {
@@ -204,6 +210,7 @@ Result<std::vector<PendingHardware>> hotplug(Environment& env, Session& host, gr
         live = TRY(done && change.to.empty() ? domain_after_unplug(env, host, goal.domain, change)
                                              : live_domain(host, goal.domain));
     }
+    release_multipath_volumes(env, host, topology, live, attached);
     if (goal.requested.contains({"memory", ""})) {
         TRY(adjust_balloon(host, live, site::domain_size(goal.domain).memory_mib));
     }
@@ -216,9 +223,13 @@ Result<std::vector<PendingHardware>> hotplug(Environment& env, Session& host, gr
 
 Status validate_domain(Session& host, site::Xml domain) {
     remove_auth_elements(domain); // a later step may have yet to define the secret
-    disconnect_from_host(domain);
-    return host.execute({"virsh", "domxml-to-native", "qemu-argv", "--xml", "/dev/stdin"},
-                        site::to_text(domain));
+    const bool xen = domain.get("type") == "xen";
+    if (!xen) {
+        disconnect_from_host(domain);
+    }
+    return host.execute(
+        {"virsh", "domxml-to-native", xen ? "xen-xl" : "qemu-argv", "--xml", "/dev/stdin"},
+        site::to_text(domain));
 }
 
 } // namespace twinsite::operations
