@@ -86,9 +86,9 @@ void add_topology_commands(Command& root) {
     render.options = {
         {.names = "--format",
          .target = &what.format,
-         .help = "cib, pcs, crmsh, drbd, corosync or sbd",
+         .help = "cib, pcs, crmsh, drbd, corosync, sbd, multipath or udev",
          .required = true,
-         .choices = {"cib", "pcs", "crmsh", "drbd", "corosync", "sbd"}},
+         .choices = {"cib", "pcs", "crmsh", "drbd", "corosync", "sbd", "multipath", "udev"}},
         {"--output-dir", &what.output_dir, "With drbd: write LUN.res files into this directory"},
         {"--node", &what.node, "With sbd: the node to render for (default: this node)"},
         {"--for", &what.pacemaker,

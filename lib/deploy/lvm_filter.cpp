@@ -1,11 +1,14 @@
 #include <twinsite/base/text.hpp>
+#include <twinsite/block/switch_name.hpp>
 #include <twinsite/deploy/lvm_filter.hpp>
+#include <twinsite/multipath/configuration.hpp>
 
 #include <fmt/format.h>
 #include <regex.h>
 
 #include <algorithm>
 #include <cctype>
+#include <set>
 
 namespace twinsite::deploy {
 
@@ -52,6 +55,22 @@ bool has_unstable_name(const std::string& path) {
     return path_matches(path, "^/dev/((sd|vd|hd|xvd)[a-z]|nvme|dm-|md[0-9]|loop)[^/]*$");
 }
 
+/// As patterns that end with "*".
+std::vector<std::string> multipath_devices_on(const site::Topology& topology,
+                                              const std::string& node) {
+    std::set<std::string> patterns;
+    const site::Node* known = topology.node(node);
+    for (const site::Lun& lun : topology.luns) {
+        if (lun.multipath() && known != nullptr && known->compute) {
+            patterns.insert(fmt::format("{}/*", multipath::link_directory));
+        }
+        if (lun.multipath() && lun.has_replica_on(node)) {
+            patterns.insert(fmt::format("/dev/mapper/{}*", block::switch_prefix));
+        }
+    }
+    return {patterns.begin(), patterns.end()};
+}
+
 /// Those that LVM scans unless a filter rejects them.
 std::vector<std::string> guest_devices_on(const site::Topology& topology, const std::string& node,
                                           std::string_view settings) {
@@ -59,7 +78,7 @@ std::vector<std::string> guest_devices_on(const site::Topology& topology, const 
         lvm_setting(settings, "use_devicesfile") == "1") {
         return {};
     }
-    std::vector<std::string> devices;
+    auto devices = multipath_devices_on(topology, node);
     for (const site::Lun& lun : topology.luns) {
         for (const site::Volume& volume : lun.volumes) {
             const auto at = std::ranges::find(volume.replicas, node, &site::Replica::node);
@@ -80,6 +99,10 @@ std::vector<std::string> guest_devices_on(const site::Topology& topology, const 
 /// For the devices and their partitions.
 std::string rejecting_rules(std::vector<std::string> devices) {
     for (std::string& path : devices) {
+        if (path.ends_with('*')) {
+            path = fmt::format("\"r|^{}|\"", path.substr(0, path.size() - 1));
+            continue;
+        }
         std::ranges::replace_if(
             path,
             [](unsigned char c) {

@@ -17,11 +17,20 @@ constexpr unsigned private_mode = 0600;
 
 /// Passwords and keys that NODE reads itself.
 std::set<std::string> secrets_of(const site::Topology& topology, const site::Node& node) {
-    if (node.remote) {
-        return {}; // it fences nobody, and serves no LUN
-    }
-    std::set<std::string> files = fencing_secrets(topology);
+    std::set<std::string> files;
     for (const site::Lun& lun : topology.luns) {
+        if (lun.multipath() && node.compute && !lun.target.chap_secret_file.empty()) {
+            files.insert(lun.target.chap_secret_file);
+        }
+    }
+    if (node.remote) {
+        return files; // it fences nobody, and serves no LUN
+    }
+    files.merge(fencing_secrets(topology));
+    for (const site::Lun& lun : topology.luns) {
+        for (const site::Client& client : lun.target.clients) { // any member may distribute them
+            files.insert(client.chap_secret_file);
+        }
         if (lun.has_replica_on(node.name)) {
             files.insert(lun.target.chap_secret_file);
         }

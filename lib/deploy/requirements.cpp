@@ -31,6 +31,18 @@ public:
         if (lun.target.implementation == "tgt" && host_.lacks_tgt) {
             add(subject, Verdict::error, "tgt is not installed: install the package tgt");
         }
+        for (const site::Portal& portal : lun.portals()) {
+            const auto is_portal = [&](const HostAddress& own) {
+                return same_ip(own.ip, portal.ip);
+            };
+            if (portal.node == node_.name && knows_interfaces(subject) &&
+                std::ranges::none_of(addresses_of(host_), is_portal)) {
+                add(subject, Verdict::error,
+                    fmt::format("no interface has the portal address {}: add it to this node's "
+                                "network configuration, or correct it",
+                                portal.ip));
+            }
+        }
         for (const site::Address& address : lun.addresses()) {
             if (!address.nic.empty()) {
                 interface(subject, address.nic, false);
@@ -191,6 +203,11 @@ std::vector<std::string> required_addresses(const site::Topology& topology,
                 (node.compute && lun.has_replica_on(other.name) &&
                  is_in_iscsi_network(lun, other.storage_address))) {
                 add(other.storage_address);
+            }
+            for (const site::Portal& portal : lun.portals()) {
+                if (portal.node == other.name && (node.compute || peers)) {
+                    add(portal.ip);
+                }
             }
             for (const site::MirrorPath& path : lun.mirror.paths) {
                 if (peers && path.contains(other.name)) {

@@ -183,6 +183,9 @@ Status add_lvm_filter_step(std::vector<deploy::Step>& steps, Machines& machines,
     if (file.ok() && text) {
         steps.push_back({node, "hide the guests' volume groups from LVM", query});
         steps.back().files = {{.path = deploy::lvm_local_file, .content = *text, .mode = 0644}};
+    } else if (std::ranges::any_of(topology.luns, &site::Lun::multipath)) {
+        // LVM commands would also hang whenever a multipath device queues.
+        machines.env().reporter.findings(deploy::check_lvm_filter(topology, node, settings->out));
     }
     return {};
 }
@@ -217,9 +220,11 @@ Status NewDisks::check() {
         }
     }
     filter_steps_.clear();
+    const bool multipath = std::ranges::any_of(topology_.luns, &site::Lun::multipath);
     for (const auto& [node, report] : survey.reports) {
-        TRY(report.disks.empty() ? Status()
-                                 : add_lvm_filter_step(filter_steps_, machines_, topology_, node));
+        TRY(report.disks.empty() && !multipath
+                ? Status()
+                : add_lvm_filter_step(filter_steps_, machines_, topology_, node));
     }
     joins_ = !TRY(steps_to_join(machines_, topology_, proven_reports())).empty();
     return {};

@@ -1,5 +1,6 @@
 // `deploy`: from hosts with the packages to a running cluster. Each run probes the hosts and plans
 // only what is missing.
+#include "lib/operations/provision/host_setup.hpp"
 #include "lib/operations/provision/stages.hpp"
 
 #include <twinsite/base/text.hpp>
@@ -47,6 +48,7 @@ public:
             migration_ = TRY(plan_migration_setup(machines_, deploy::Renewal::when_due));
         }
         const auto vms = read_vm_domains(topology_).readable;
+        TRY(plan_host_setup());
         TRY(preflight(probed_ms, vms));
         const auto sbd = TRY(sbd_steps());
         Plan plan;
@@ -63,6 +65,7 @@ public:
                           command_lines(migration_)));
         }
         plan.append(plan_chap_secrets(env_, topology_, vms));
+        add_commands(plan, env_, setup_.steps);
         add_commands(plan, env_, sbd);
         add_commands(plan, env_, services);
         plan.add(
@@ -78,6 +81,16 @@ private:
                 .effect = effect,
                 .details = std::move(details),
                 .run = std::bind_front(work, shared_from_this())};
+    }
+
+    Status plan_host_setup() {
+        if (!machines_.all_reachable()) {
+            return {}; // the preflight fails
+        }
+        for (const auto feature : {plan_multipath_hosts}) {
+            setup_.append(TRY(feature(machines_)));
+        }
+        return {};
     }
 
     Status preflight(std::int64_t probed_ms, const std::vector<site::VmDomain>& vms) {
@@ -104,6 +117,7 @@ private:
             domains.emplace(each.vm.name, each.domain);
         }
         add(deploy::check_requirements(complete, reports, domains));
+        add(setup_.checks);
         if (how_.addition) {
             std::erase_if(checks,
                           [](const auto& each) { return each.verdict == deploy::Verdict::fine; });
@@ -238,6 +252,7 @@ private:
     Machines machines_{env_, topology_};
     NewDisks disks_{machines_, topology_, named_};
     std::vector<deploy::Step> migration_;
+    HostSetup setup_;
 };
 
 /// A warning, such as a new replica that is still synchronizing, is no failure if everything runs.

@@ -8,6 +8,11 @@ namespace twinsite::operations {
 struct HostSetup {
     std::vector<deploy::Check> checks{}; ///< part of the preflight
     std::vector<deploy::Step> steps{};   ///< only what is missing; run before the CIB changes
+
+    void append(const HostSetup& other) {
+        checks.insert(checks.end(), other.checks.begin(), other.checks.end());
+        steps.insert(steps.end(), other.steps.begin(), other.steps.end());
+    }
 };
 
 Result<HostSetup> plan_multipath_hosts(Machines& machines);

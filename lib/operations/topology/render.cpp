@@ -1,5 +1,6 @@
 #include <twinsite/base/file.hpp>
 #include <twinsite/base/text.hpp>
+#include <twinsite/deploy/multipath_files.hpp>
 #include <twinsite/deploy/node_files.hpp>
 #include <twinsite/operations/render.hpp>
 #include <twinsite/site/render.hpp>
@@ -92,6 +93,10 @@ Result<Rendered> render(Environment& env, const RenderRequest& request, const Re
     if (format == "sbd") {
         write(TRY(or_bad_request(
             render_sbd_of(topology, request.node.empty() ? env.node : request.node))));
+    } else if (format == "multipath") {
+        write(deploy::multipath_daemon_file().content);
+    } else if (format == "udev") {
+        write(deploy::multipath_udev_file().content);
     } else if (format == "corosync") {
         write(site::render_corosync(topology));
     } else if (format == "cib" || format == "pcs" || format == "crmsh") {
