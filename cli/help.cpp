@@ -75,6 +75,8 @@ constexpr auto help_entries = std::to_array<HelpEntry>({
     {task_guests, "volume list", "--usage"},
     {task_guests, "volume add", "red/web --size 20G --yes"},
     {task_guests, "volume grow", "red/web --size 40G --yes"},
+    {task_guests, "volume export", "red/data --initiator iqn.2026-11.com.example:db1 --yes"},
+    {task_guests, "volume unexport", "red/data --initiator iqn.2026-11.com.example:db1 --yes"},
     {task_guests, "volume remove", "red/web --confirm red/web --yes"},
     {task_configure, "plan", "--topology new.json"},
     {task_configure, "apply", "--yes --wait 600"},

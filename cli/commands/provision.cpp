@@ -2,6 +2,7 @@
 #include "cli/commands/setup.hpp"
 #include "cli/commands/vmware.hpp"
 
+#include <twinsite/operations/exports.hpp>
 #include <twinsite/operations/provision.hpp>
 #include <twinsite/operations/vm_set.hpp>
 
@@ -83,11 +84,40 @@ void add_lun_commands(Command& lun) {
         disk_size_option(request.lun.size_mib),
         {"--ip", &request.lun.ip, "IP address of the iSCSI target"},
         {"--second-ip", &request.lun.second_ip, "IP address on a second storage network"},
+        excluding({"--ip", "--second-ip"},
+                  {"--portals", &request.portals,
+                   "Fixed addresses for multipath; repeat it for a second fabric", false,
+                   "NODE=ADDRESS,..."}),
         {"--disk", &request.lun.disks, disk_option_help},
         use_disk_option(request.use_disks)};
     add_grow_command(lun, "Grow a LUN online");
     add_remove_command<operations::RemoveLunRequest>(
         lun, "Remove a LUN that no VM uses; its data is kept");
+}
+
+void add_export_commands(Command& volume) {
+    Command& grant = volume.command("export", "Give an external initiator access to a volume");
+    auto& request = grant.runs<operations::ExportVolumeRequest>({.restarts = true});
+    grant.options = {
+        {"NAME", &request.name, "LUN/VOLUME", true},
+        {"--initiator", &request.initiator, "The client's iSCSI name", true, "IQN"},
+        {.names = "--client",
+         .target = &request.client,
+         .help = "Print the settings for linux (default), esxi or windows",
+         .type = "SYSTEM",
+         .choices = {"linux", "esxi", "windows"},
+         .incidental = true},
+        {"--chap-user", &request.chap_user, "CHAP user name (default: the initiator name)"},
+        {"--chap-secret-file", &request.chap_secret_file,
+         "File with the CHAP password (default: generate one)"},
+        {"--vm", &request.vm, "Keep this VM, the client, apart from others that share the volume"},
+        {"--reservations", &request.reservations,
+         "Preserve SCSI-3 persistent reservations across a failover"}};
+
+    Command& revoke = volume.command("unexport", "Revoke an external initiator's access");
+    auto& revoked = revoke.runs<operations::UnexportVolumeRequest>();
+    revoke.options = {{"NAME", &revoked.name, "LUN/VOLUME", true},
+                      {"--initiator", &revoked.initiator, "The client's iSCSI name", true, "IQN"}};
 }
 
 void add_volume_commands(Command& volume) {
@@ -100,6 +130,7 @@ void add_volume_commands(Command& volume) {
                     "Name for the existing disk of a LUN that has no named volumes"},
                    use_disk_option(request.use_disks)};
     add_grow_command(volume, "Grow a volume online");
+    add_export_commands(volume);
     add_remove_command<operations::RemoveVolumeRequest>(
         volume, "Remove a disk that no VM uses; its data is kept");
 }
@@ -243,7 +274,7 @@ void add_provision_commands(Command& root) {
     add_lun_commands(
         root.command("lun", "List, add, grow or remove LUNs, with their disks and targets"));
     add_volume_commands(
-        root.command("volume", "List, add, grow or remove volumes while their LUN stays online"));
+        root.command("volume", "List, add, grow, export or remove the volumes of a LUN"));
     add_vm_commands(root.command("vm", "List, create, change, start, stop or migrate VMs"));
 }
 

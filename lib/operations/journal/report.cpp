@@ -92,6 +92,9 @@ public:
         files.emplace(grant::default_key_file);
         for (const site::Lun& lun : topology_.luns) {
             files.insert({lun.mirror.secret_file, lun.target.chap_secret_file});
+            for (const site::Client& client : lun.target.clients) {
+                files.insert(client.chap_secret_file);
+            }
         }
         for (const std::string& file : files) {
             const std::string text = read_file(env_.path(file)).value_or("");

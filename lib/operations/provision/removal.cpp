@@ -6,6 +6,7 @@
 #include <twinsite/operations/disks/running_copies.hpp>
 #include <twinsite/operations/disks/space.hpp>
 #include <twinsite/operations/disks/unused.hpp>
+#include <twinsite/operations/exports.hpp>
 #include <twinsite/operations/kept_hosts.hpp>
 
 #include <fmt/format.h>
@@ -36,7 +37,10 @@ Status changes_nothing_else(Environment& env, const site::Topology& before,
 /// Proves that DISKS, which point into TOPOLOGY, may be removed, and plans their deletion.
 Result<Plan> plan_data_deletion(Environment& env, const std::shared_ptr<site::Topology>& topology,
                                 const std::vector<NamedDisk>& disks, const RemoveRequest& request) {
-    TRY(prove_unused(env, *topology, disks));
+    auto data = disks;
+    std::erase_if(data,
+                  [](const NamedDisk& each) { return each.lun->is_grant_volume(*each.volume); });
+    TRY(prove_unused(env, *topology, data));
     if (!request.delete_data) {
         return Plan();
     }
@@ -46,8 +50,8 @@ Result<Plan> plan_data_deletion(Environment& env, const std::shared_ptr<site::To
         std::ranges::move(deploy::deletion_steps(*topology, *disk.volume),
                           std::back_inserter(commands));
     }
-    const auto erase = [&env, topology, disks, commands]() -> Status {
-        TRY(prove_unused(env, *topology, disks)); // minutes may have passed
+    const auto erase = [&env, topology, disks, data, commands]() -> Status {
+        TRY(prove_unused(env, *topology, data)); // minutes may have passed
         TRY(prove_ours(env, disks));
         TRY(remove_backup_bases(env, disks));
         return Machines(env, *topology).take(commands);
@@ -99,14 +103,26 @@ Status detach_volume(Environment& env, site::Topology topology, const NamedDisk&
     return {};
 }
 
+Edit removing_volume(const NamedDisk& disk) {
+    std::vector<Edit> edits{removing({"luns", disk.lun->name, "volumes", disk.volume->name})};
+    if (auto others = disk.lun->target.reservation_volumes;
+        std::erase(others, disk.volume->name) > 0) {
+        const std::vector<std::string> path{"luns", disk.lun->name, "target",
+                                            "reservation_volumes"};
+        edits.push_back(others.empty() ? removing(path) : setting(path, Json(others).dump()));
+    }
+    return in_sequence(std::move(edits));
+}
+
 /// A rule that would be left with one VM is removed too.
 Edit removing_vm(const site::Topology& topology, const std::string& name) {
     std::vector<Edit> edits{removing({"vms", name})};
     for (site::AntiAffinity rule : topology.anti_affinity) {
         if (std::erase(rule.vms, name) > 0) {
-            edits.push_back(rule.vms.size() < 2 ? removing({"anti_affinity", rule.name})
-                                                : setting({"anti_affinity", rule.name, "vms"},
-                                                          Json(rule.vms).dump()));
+            const std::size_t fewest = rule.name.starts_with(sharing_rule_prefix) ? 1 : 2;
+            edits.push_back(rule.vms.size() < fewest ? removing({"anti_affinity", rule.name})
+                                                     : setting({"anti_affinity", rule.name, "vms"},
+                                                               Json(rule.vms).dump()));
         }
     }
     return in_sequence(std::move(edits));
@@ -195,9 +211,7 @@ Result<Plan> plan(Environment& env, const RemoveVolumeRequest& request) {
           .name = fmt::format("detach {} from its mirror", request.name),
           .run = [&env, topology, disk] { return detach_volume(env, *topology, disk); }}}};
     clean_up.append(TRY(plan_data_deletion(env, topology, {disk}, request)));
-    return plan_removal(env, *topology,
-                        removing({"luns", disk.lun->name, "volumes", disk.volume->name}),
-                        std::move(clean_up));
+    return plan_removal(env, *topology, removing_volume(disk), std::move(clean_up));
 }
 
 } // namespace twinsite::operations

@@ -33,6 +33,8 @@ ROWS = [
     Row("maintain", "--each true --nodes rz2-b --wait 5"),
     Row("volume add", "red/data --size 100M"),
     Row("volume grow", "red/data --size 1M", error="cannot be shrunk"),
+    Row("volume export", "red/data --initiator iqn.2026-11.com.example:db1", error="does not enforce grants"),
+    Row("volume unexport", "red/data --initiator iqn.2026-11.com.example:db1", error="is not exported"),
     Row("volume remove", "red/data --confirm red/data --delete-data"),
     Row("lun add", "green --home rz3 --size 1G", error="rz3"),
     Row("lun grow", "blue --size 1M", error="cannot be shrunk"),
