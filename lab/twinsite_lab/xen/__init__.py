@@ -1,0 +1,1 @@
+"""Two Xen hosts under emulation."""

@@ -1,0 +1,94 @@
+"""Emulated machines that run Xen. They share one network, which has no connection to this machine."""
+
+import os
+import shutil
+import socket
+import subprocess
+import time
+from collections.abc import Callable
+from contextlib import ExitStack
+from pathlib import Path
+
+from ..layout import SOURCE, LabError
+from . import system
+
+MIB = 1024 * 1024
+TIMEOUT = 300.0
+XEN_OPTIONS = "console=com1 com1=115200 dom0_mem=1024M,max:1024M spec-ctrl=no xpti=no bootscrub=off noreboot"
+
+
+def wait_until(condition: Callable[[], object], what: str) -> None:
+    deadline = time.monotonic() + TIMEOUT
+    while not condition():
+        if time.monotonic() > deadline:
+            raise LabError(f"timed out after {TIMEOUT:.0f} s waiting until {what}")
+        time.sleep(0.3)
+
+
+def prepare(directory: Path, build: Path) -> Path:
+    """Fills DIRECTORY, which the hosts see as /lab. Returns their root."""
+    root, boot = system.ensure()
+    shutil.copytree(boot, directory, dirs_exist_ok=True)
+    shutil.copytree(system.FILES, directory, dirs_exist_ok=True)
+    shutil.copytree(SOURCE.parent / "share/libvirt", directory / "hooks")
+    (directory / "bin").mkdir()
+    for pattern in ("vm*", "iscsi-target", "iscsi-initiator", "twinsite", "twinsite-libvirt-hook", "twinsite-multipath"):
+        for program in (build / "bin").glob(pattern):
+            shutil.copy(program, directory / "bin")
+    os.truncate(directory / "guest.raw", (system.GUEST_FILE_SYSTEM_MIB + 1) * MIB)
+    return root
+
+
+class Host:
+    def __init__(self, number: int, root: Path, directory: Path, cleanup: ExitStack) -> None:
+        """Starts the machine without waiting for its boot. Host 1 must be started first."""
+        self.name = f"xen{number}"
+        self.console = directory / f"{self.name}.log"
+        share = "local,security_model=none,readonly=on,multidevs=remap"
+        command = [
+            str(SOURCE.parent / "tests/support/in-root"), "--bind", f"{root}=/mnt", "--bind", f"{directory}=/lab",
+            "qemu-system-x86_64", "-accel", "tcg", "-cpu", "qemu64", "-m", "1536", "-nodefaults", "-display", "none",
+            "-no-reboot", "-serial", "stdio", "-kernel", "/mnt/boot/xen", "-append", XEN_OPTIONS,
+            "-initrd", f"/mnt/boot/vmlinux console=hvc0 quiet mitigations=off cryptomgr.notests lab_host={number},/lab/initrd",
+            "-virtfs", f"{share},path=/mnt,mount_tag=root", "-virtfs", f"{share},path=/lab,mount_tag=lab",
+            "-drive", "file=/lab/guest.raw,format=raw,if=virtio,cache=unsafe,file.locking=off",
+            "-netdev", f"stream,id=net,addr.type=unix,addr.path=/lab/network,server={'on' if number == 1 else 'off'}",
+            "-device", f"virtio-net,netdev=net,romfile=,mac=52:54:00:00:00:0{number}",
+            "-chardev", f"socket,id=shell,path=/lab/{self.name},server=on,wait=off",
+            "-device", "virtio-serial", "-device", "virtserialport,chardev=shell",
+        ]  # fmt: skip
+        with open(self.console, "w") as log:
+            process = subprocess.Popen(["setpriv", "--pdeathsig", "KILL", *command], stdin=subprocess.DEVNULL, stdout=log,
+                                       stderr=log)  # fmt: skip
+        cleanup.callback(process.wait, TIMEOUT)
+        cleanup.callback(process.kill)
+        self.shell = cleanup.enter_context(socket.socket(socket.AF_UNIX))
+        self.shell.settimeout(TIMEOUT)
+        wait_until(lambda: process.poll() is not None
+                   or (directory / "network").exists() and self.shell.connect_ex(str(directory / self.name)) == 0,
+                   f"{self.name} starts")  # fmt: skip
+        self.started = time.monotonic()
+
+    def attempt(self, command: str) -> tuple[int, str]:
+        """Runs one line of bash in dom0. Returns its exit status and output."""
+        print(f"[{time.monotonic() - self.started:3.0f} s] {self.name}# {command}", flush=True)
+        answer = b""
+        try:
+            self.shell.sendall(command.encode() + b"\n")
+            while not answer.endswith(b"\0"):
+                part = self.shell.recv(MIB)
+                if not part:
+                    raise ConnectionResetError("the machine has stopped")
+                answer += part
+        except OSError as error:
+            raise LabError(f"{self.name}: {error}; its console: {self.console.read_text(errors='replace')[-2000:]}") from None
+        output, _, status = answer[:-1].decode(errors="replace").rpartition("\n")
+        if output:
+            print(output, flush=True)
+        return int(status), output
+
+    def run(self, command: str, status: int = 0, says: str = "") -> str:
+        actual, output = self.attempt(command)
+        if actual != status or says not in output:
+            raise LabError(f"{self.name}: {command}: exit status {actual}, expected {status} and {says!r} in the output")
+        return output
