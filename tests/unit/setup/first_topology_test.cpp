@@ -33,7 +33,7 @@ protected:
 
     [[nodiscard]] Result<site::Topology> result() const {
         return complete_topology(TRY(requested_topology(request)), reports, resolved,
-                                 request.cluster_networks);
+                                 request.cluster_networks, request.portal_networks);
     }
     [[nodiscard]] std::string error() const {
         const auto topology = result();
@@ -75,6 +75,38 @@ TEST_F(FirstTopology, takes_overrides_and_names_no_interface_that_differs) {
     EXPECT_EQ(result()->nodes[3].pool, "vg1");
     EXPECT_THAT(result()->nodes[3].cluster_addresses, ElementsAre("203.0.113.4"));
     EXPECT_EQ(result()->luns[0].address.nic, "");
+}
+
+TEST_F(FirstTopology, portal_networks_give_multipath_luns_also_between_routed_sites) {
+    request.portal_networks = {"2001:db8::/64", "203.0.113.0/30"};
+    EXPECT_THAT(error(), HasSubstr("mutually exclusive"));
+    request.lun_ips.clear();
+    EXPECT_THAT(error(), HasSubstr("h4 has no address in 203.0.113.0/30"));
+    request.portal_networks[1] += ",203.0.113.4/30";
+    ASSERT_EQ(error(), "no error");
+    const site::Topology topology = *result();
+    EXPECT_THAT(topology.luns[1].target.portals,
+                ElementsAre(site::Fabric{{"h1", "2001:db8::1"}, {"h4", "2001:db8::4"}},
+                            site::Fabric{{"h1", "203.0.113.1"}, {"h4", "203.0.113.4"}}));
+    EXPECT_EQ(topology.luns[1].address, site::Address());
+    EXPECT_NE(topology.luns[0].target.grant_port, topology.luns[1].target.grant_port);
+    EXPECT_EQ(topology.nodes[1].storage_address, "2001:db8::2");
+}
+
+TEST_F(FirstTopology, detects_xen) {
+    reports["h1"].xen.dom0 = true;
+    EXPECT_THAT(error(), HasSubstr("Xen runs on h1, but not on h2, h3, h4"));
+    for (auto& each : reports) {
+        each.second.xen = {.dom0 = true, .dom0_mib = 8192};
+        each.second.versions.erase("QEMU");
+    }
+    EXPECT_THAT(error(), HasSubstr("replace --lun-ip with --portal-network"));
+    request.lun_ips.clear();
+    request.portal_networks = {"2001:db8::/64"};
+    ASSERT_EQ(error(), "no error");
+    EXPECT_TRUE(result()->xen());
+    EXPECT_FALSE(result()->migration.encrypt);
+    EXPECT_GT(result()->nodes[0].reserve_mib, 8192);
 }
 
 TEST_F(FirstTopology, names_the_option_that_is_wrong) {
