@@ -85,6 +85,10 @@ DomainIdentity identity_of(virDomainPtr domain) {
 }
 
 std::string cause_in(std::string_view message) {
+    // A hook's reason follows a long description of its process.
+    if (const auto at = message.find("firmware volume: "); at != std::string_view::npos) {
+        return one_line(trim(message.substr(at)), 400);
+    }
     constexpr std::string_view program = " qemu-system-";
     const auto skip_word = [&](std::size_t from) {
         const auto end = message.find(": ", from);
