@@ -39,6 +39,10 @@ public:
 
     Result<Plan> plan_all() {
         TRY(read_files());
+        if (topology_.xen()) {
+            return fail(ErrorKind::conflict, "libvirt's Xen driver cannot copy a guest's disk; "
+                                             "back it up and restore it to the other volume");
+        }
         const site::Xml cib = TRY(env_.cluster.read());
         if (!site::disk_move_in(name_, site::mark_of(cib, name_))) {
             return plan_move();

@@ -17,13 +17,15 @@ namespace twinsite::operations {
 namespace {
 
 /// Guests outlive libvirtd, and so do their status files.
-Result<std::vector<std::string>> active_domain_names(Session& host) {
+Result<std::vector<std::string>> active_domain_names(Session& host, bool xen) {
     const auto names = host.run({"virsh", "list", "--name"});
     if (names) {
         return split(*names, "\n");
     }
-    const auto files = host.ask({"list", "/run/libvirt/qemu"});
-    const auto is_status = [](const std::string& file) { return file.ends_with(".xml"); };
+    const auto files = host.ask({"list", xen ? "/run/libvirt/libxl" : "/run/libvirt/qemu"});
+    const auto is_status = [](const std::string& file) {
+        return file.ends_with(".xml") && !file.ends_with("Domain-0.xml");
+    };
     if (files ? std::ranges::none_of(*files, is_status)
               : files.error().kind == ErrorKind::not_found) {
         return std::vector<std::string>();
@@ -32,12 +34,12 @@ Result<std::vector<std::string>> active_domain_names(Session& host) {
 }
 
 Status check_no_domain_uses(Session& host, const site::Topology& topology, const Subject& subject) {
-    const auto names = TRY(active_domain_names(host));
+    const auto names = TRY(active_domain_names(host, topology.xen()));
     for (const std::string& name : names) {
         const auto domain =
             host.run({"virsh", "dumpxml", "--domain", name}).and_then(cluster::parse_xml);
         if (!domain) {
-            if (std::ranges::count(TRY(active_domain_names(host)), name) == 0) {
+            if (std::ranges::count(TRY(active_domain_names(host, topology.xen())), name) == 0) {
                 continue;
             }
             return fail(domain.error());

@@ -5,6 +5,7 @@
 #include <twinsite/site/domain.hpp>
 #include <twinsite/site/domain_edit.hpp>
 #include <twinsite/site/hardware_edit.hpp>
+#include <twinsite/site/xen.hpp>
 
 #include <fmt/format.h>
 
@@ -271,6 +272,7 @@ Status design_vm_change(Environment& env, const SetVmRequest& request, VmChange&
             any = true;
         }
     }
+    site::adapt_to_xen(domain);
     if (!any && change.goal.requested.empty()) {
         return bad_request("specify what to change, such as --memory, --cpus or --add-disk");
     }

@@ -4,6 +4,7 @@
 #include <twinsite/operations/disks/guests.hpp>
 #include <twinsite/operations/listings.hpp>
 #include <twinsite/operations/load_history.hpp>
+#include <twinsite/site/xen_load.hpp>
 
 #include <fmt/format.h>
 
@@ -54,6 +55,19 @@ Result<std::string> query_local_virsh(Environment& env, std::vector<std::string>
                                       const Deadline& deadline) {
     words.insert(words.begin(), "virsh");
     return env.commands.run_ok({std::move(words), {}, {{"LC_ALL", "C"}}}, deadline);
+}
+
+Result<site::Reading> read_guest_counters(Environment& env, const site::Topology& topology) {
+    const Deadline deadline = Deadline::after(env.clock, seconds(20));
+    if (topology.xen()) {
+        return env.commands.run_ok({site::xentop_command(), {}, {}}, deadline)
+            .map(site::read_xentop);
+    }
+    return query_local_virsh(env,
+                             {"domstats", "--raw", "--nowait", "--list-active", "--cpu-total",
+                              "--balloon", "--block", "--interface"},
+                             deadline)
+        .map(site::read_domstats);
 }
 
 /// Lines with them, from the host's ARP table and the guest's agent. (libvirt 9.0 cannot read that
@@ -122,14 +136,8 @@ Status sample_load(Environment& env, const site::Topology& topology) {
     const std::string last_reading = env.path(last_reading_file);
     const auto lock = TRY(try_lock_file(fmt::format("{}.lock", last_reading)));
     const Clock& clock = env.clock;
-    const std::string stats = TRY(
-        node->compute ? query_local_virsh(env,
-                                          {"domstats", "--raw", "--nowait", "--list-active",
-                                           "--cpu-total", "--balloon", "--block", "--interface"},
-                                          Deadline::after(clock, seconds(20)))
-                      : std::string());
+    site::Reading now = node->compute ? TRY(read_guest_counters(env, topology)) : site::Reading();
     const double uptime = std::chrono::duration<double>(clock.now().time_since_epoch()).count();
-    site::Reading now = site::read_domstats(stats);
     read_writes(env, now, topology);
     read_traffic(env, now);
     const site::Metric time{"uptime", node->name};

@@ -3,6 +3,7 @@
 #include <twinsite/base/text.hpp>
 #include <twinsite/site/check.hpp>
 #include <twinsite/site/domain_check.hpp>
+#include <twinsite/site/xen.hpp>
 
 #include <fmt/format.h>
 
@@ -151,7 +152,8 @@ std::vector<Finding> check_domain_conflicts(const Topology& topology,
 std::vector<Finding> check_domains(const Topology& topology, const std::vector<VmDomain>& domains) {
     std::vector<Finding> findings = check_domain_conflicts(topology, domains);
     for (const auto& [vm, domain] : domains) {
-        for (const auto& more : {check_domain(topology, vm, domain), check_failover(vm, domain)}) {
+        for (const auto& more : {check_hypervisor(topology, vm, domain),
+                                 check_domain(topology, vm, domain), check_failover(vm, domain)}) {
             findings.insert(findings.end(), more.begin(), more.end());
         }
     }

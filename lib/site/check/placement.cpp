@@ -7,6 +7,7 @@
 #include <twinsite/site/finding.hpp>
 #include <twinsite/site/placement_rules.hpp>
 #include <twinsite/site/topology.hpp>
+#include <twinsite/site/xen.hpp>
 
 #include <arpa/inet.h>
 #include <fmt/format.h>
@@ -355,9 +356,9 @@ std::vector<Finding> check_placement(const Topology& topology) {
 
 std::vector<Finding> check(const Topology& topology) {
     std::vector<Finding> findings = check_identities(topology);
-    for (auto part :
-         {check_values(topology), check_placement(topology), check_votes(topology),
-          check_placement_rules(topology), check_capacity(topology), check_grants(topology)}) {
+    for (auto part : {check_values(topology), check_placement(topology), check_votes(topology),
+                      check_placement_rules(topology), check_capacity(topology),
+                      check_grants(topology), check_hypervisor(topology)}) {
         findings.insert(findings.end(), part.begin(), part.end());
     }
     sort_findings(findings);
