@@ -1,7 +1,7 @@
 twinsite_library(
   iscsi_target_agent
   SOURCES description.cpp engine_choice.cpp grant_access.cpp grant_service.cpp health.cpp
-          settings.cpp target_agent.cpp worker.cpp
+          reservation_store.cpp reserving_engine.cpp settings.cpp target_agent.cpp worker.cpp
   LINK twinsite_block twinsite_grant_service twinsite_ocf twinsite_process twinsite_target)
 twinsite_program(
   agent_iscsi_target

@@ -145,6 +145,48 @@ std::vector<Parameter> grant_parameters() {
     };
 }
 
+std::vector<Parameter> client_parameters() {
+    return {
+        {.name = "clients",
+         .shortdesc = "Initiators with their own LUNs and CHAP credentials",
+         .longdesc = "Space-separated list of INITIATOR,LUN[+LUN...],USER,PASSWORD_FILE. Each "
+                     "client must use CHAP and sees only its own LUNs. The first line of the file "
+                     "is the password, and the file must be readable only by its owner. Requires "
+                     "enforced grants and Linux 6.0 or later.",
+         .reloadable = true},
+        {.name = "reservation_luns",
+         .shortdesc = "LUNs whose persistent reservations follow the target",
+         .longdesc =
+             "Space-separated list of LUN numbers. Their SCSI-3 persistent reservations are saved "
+             "on grant_lun, which needs at least 12 MiB. The target does not start if the saved "
+             "reservations are damaged. Requires enforced grants; not supported with alua_role."},
+    };
+}
+
+std::vector<Parameter> alua_parameters() {
+    return {
+        {.name = "alua_role",
+         .type = Type::select,
+         .shortdesc = "Role of this resource in a multipath target",
+         .longdesc = "A multipath target consists of two resources whose other parameters are "
+                     "identical. standby: a clone that presents the target on both storage nodes. "
+                     "active: makes it active on the node where the mirror is promoted. Requires "
+                     "alua_portals, implementation=lio and block devices.",
+         .unique_group = "iqn",
+         .options = {"standby", "active"}},
+        {.name = "alua_portals",
+         .shortdesc = "Fixed portals of both storage nodes",
+         .longdesc = "NODE=ADDRESS[:PORT][,ADDRESS[:PORT]...] for each of the two nodes, separated "
+                     "by a space. Replaces portals."},
+        {.name = "alua_id",
+         .type = Type::integer,
+         .shortdesc = "Unique number of a multipath target",
+         .longdesc = "Determines the relative target port IDs, which must differ between the "
+                     "targets on a node. The default is derived from the target name.",
+         .high = target::highest_alua_id},
+    };
+}
+
 /// Unset leaves the implementation's own default, and then monitor does not look at it.
 Parameter emulation(std::string name, std::string what) {
     return {.name = std::move(name),
@@ -231,8 +273,8 @@ const ocf::Description& description() {
                         {.name = "monitor", .timeout = 30, .interval = 60, .depth = 10},
                         {.name = "reload-agent", .timeout = 40},
                         {.name = "validate-all", .timeout = 20}}};
-        for (const auto& group :
-             {who_may_log_in(), grant_parameters(), what_it_looks_like(), how_it_behaves()}) {
+        for (const auto& group : {who_may_log_in(), grant_parameters(), client_parameters(),
+                                  alua_parameters(), what_it_looks_like(), how_it_behaves()}) {
             made.parameters.insert(made.parameters.end(), group.begin(), group.end());
         }
         return made;

@@ -28,6 +28,9 @@ Result<GrantSettings> grant_settings_of(const ocf::Values& values,
 /// The read-only initiator for checks; "" while the key cannot be read.
 std::string reader_of(const GrantSettings& settings, const std::string& iqn);
 
+/// Reads all that can be read, and returns the first error.
+Status read_client_passwords(std::vector<target::Client>& clients);
+
 /// Pure.
 target::AccessList access_list(const target::Specification& wanted, const grant::Policy& policy,
                                const grant::Record& record, const std::string& reader);

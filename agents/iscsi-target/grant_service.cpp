@@ -1,7 +1,11 @@
 #include "agents/iscsi-target/grant_service.hpp"
 
+#include "agents/iscsi-target/settings.hpp"
+
+#include <twinsite/grant/follower.hpp>
 #include <twinsite/grant/server.hpp>
 #include <twinsite/log/log.hpp>
+#include <twinsite/target/alua.hpp>
 #include <twinsite/target/lio_access.hpp>
 
 #include <fmt/format.h>
@@ -9,6 +13,7 @@
 
 #include <algorithm>
 #include <set>
+#include <thread>
 
 namespace twinsite::iscsi_target {
 
@@ -17,6 +22,18 @@ namespace {
 constexpr Milliseconds service_answer_timeout{5000};
 constexpr Milliseconds service_exit_timeout{2000};
 constexpr Milliseconds service_poll_interval{10};
+constexpr Milliseconds follow_interval{3000};
+
+grant::Endpoint endpoint_at(const std::vector<target::Portal>& portals, const std::string& iqn,
+                            std::uint16_t port) {
+    grant::Endpoint endpoint{portals.front().address, iqn, port};
+    for (const target::Portal& portal : portals) {
+        if (portal.address != endpoint.host) {
+            endpoint.other_hosts.push_back(portal.address);
+        }
+    }
+    return endpoint;
+}
 
 Result<std::vector<FileDescriptor>> listen_at_portals(const target::Specification& wanted,
                                                       std::uint16_t port) {
@@ -31,7 +48,7 @@ Result<std::vector<FileDescriptor>> listen_at_portals(const target::Specificatio
 }
 
 void run_grant_service(const target::Specification& wanted, const GrantSettings& settings,
-                       target::ConfigTree& tree, Clock& clock) {
+                       target::ConfigTree& tree, Clock& clock, bool standby) {
     ::closelog(); // its descriptor is closed, and the number is about to be reused
     const log::Session session(
         {.name = fmt::format("grants({})", wanted.iqn), .use_stderr = false, .use_syslog = true});
@@ -40,8 +57,20 @@ void run_grant_service(const target::Specification& wanted, const GrantSettings&
         log::error("{}", listeners.error().message);
         return;
     }
-    grant::DeviceMedium medium(settings.device);
     LioGate gate(tree, clock, wanted, settings);
+    if (standby && wanted.alua) {
+        grant::NetworkClient client(clock, settings.key_file);
+        grant::Follower follower(
+            client, endpoint_at(wanted.alua->peer_portals, wanted.iqn, settings.port), gate, clock);
+        const std::thread polling([&] {
+            for (;;) {
+                follower.follow();
+                clock.pause(follow_interval);
+            }
+        });
+        grant::serve({follower, wanted.iqn, settings.key_file}, *listeners);
+    }
+    grant::DeviceMedium medium(settings.device);
     grant::Authority authority(medium, gate, settings.policy);
     if (const auto opened = authority.open(); !opened) {
         log::error("{}", opened.error().message);
@@ -52,6 +81,17 @@ void run_grant_service(const target::Specification& wanted, const GrantSettings&
 bool is_silence(const Result<grant::Reply>& reply) {
     return !reply && (reply.error().kind == ErrorKind::unreachable ||
                       reply.error().kind == ErrorKind::timeout);
+}
+
+/// An answer from a service in the wrong role counts as silence, so that it is replaced.
+Result<grant::Reply> in_role(Result<grant::Reply> reply, bool standby) {
+    if (standby && reply) {
+        return fail(ErrorKind::unreachable, "it is active on a standby node");
+    }
+    if (standby && reply.error() == grant::standby_error()) {
+        return grant::Reply{};
+    }
+    return reply;
 }
 
 } // namespace
@@ -68,6 +108,15 @@ Status GrantService::load_access(target::Specification& wanted) const {
         return {};
     }
     const auto settings = TRY(grant_settings_of(request_.values, wanted));
+    static_cast<void>(read_client_passwords(wanted.clients)); // the monitor reports it
+    if (wanted.alua && is_standby_resource(request_.values)) {
+        grant::NetworkClient client(clock_, settings.key_file);
+        const auto copy = grant::fetch_record(
+            client, endpoint_at(wanted.alua->peer_portals, wanted.iqn, settings.port), clock_);
+        wanted.access = access_list(wanted, settings.policy, copy.value_or(grant::Record{}),
+                                    reader_of(settings, wanted.iqn));
+        return {};
+    }
     grant::DeviceMedium medium(settings.device);
     const auto stored = grant::Store(medium).load();
     if (!stored) { // the other node may be able to read it
@@ -78,15 +127,15 @@ Status GrantService::load_access(target::Specification& wanted) const {
     return {};
 }
 
-Status GrantService::restart(const target::Specification& wanted,
-                             const GrantSettings& settings) const {
+Status GrantService::restart(const target::Specification& wanted, const GrantSettings& settings,
+                             bool standby) const {
     if (!wanted.passwords_known || !wanted.initiator_credentials_known) {
         return fail(ErrorKind::conflict, "the CHAP passwords cannot be read");
     }
     TRY(process_.end(request_.deadline.within(clock_, service_exit_timeout), Milliseconds(0)));
     // The background process could only log this error.
     TRY(listen_at_portals(wanted, settings.port).map([](const auto&) {}));
-    return process_.begin([&] { run_grant_service(wanted, settings, tree_, clock_); });
+    return process_.begin([&] { run_grant_service(wanted, settings, tree_, clock_, standby); });
 }
 
 Status GrantService::keep_running(const target::Specification& wanted) const {
@@ -96,20 +145,23 @@ Status GrantService::keep_running(const target::Specification& wanted) const {
     }
     grant::NetworkClient client(clock_, settings.key_file);
     // Linux connects a wildcard address to the loopback address.
-    const grant::Endpoint endpoint{wanted.portals.front().address, wanted.iqn, settings.port};
+    const auto endpoint = endpoint_at(wanted.portals, wanted.iqn, settings.port);
+    const bool standby = wanted.alua && !TRY(target::is_alua_active(tree_, wanted.iqn));
     const Milliseconds timeout =
         std::min(service_answer_timeout, request_.deadline.left(clock_) / 4);
     Result<grant::Reply> reply = fail(ErrorKind::unreachable, "it is not running");
     if (process_.alive() && !process_.outdated()) {
-        reply = client.ask(endpoint, {grant::Verb::verify}, Deadline::after(clock_, timeout));
+        // A standby node would wait for its peer to verify, and delay its own activation.
+        const grant::Request request{standby ? grant::Verb::list : grant::Verb::verify};
+        reply = in_role(client.ask(endpoint, request, Deadline::after(clock_, timeout)), standby);
     }
     if (is_silence(reply)) {
-        if (const auto started = restart(wanted, settings); !started) {
+        if (const auto started = restart(wanted, settings, standby); !started) {
             return fail(started.error().in("grant service"));
         }
         const Deadline deadline = Deadline::after(clock_, timeout);
         poll_until(clock_, deadline, service_poll_interval, [&] {
-            reply = client.ask(endpoint, {grant::Verb::list}, deadline);
+            reply = in_role(client.ask(endpoint, {grant::Verb::list}, deadline), standby);
             return !is_silence(reply);
         });
     }
@@ -119,7 +171,15 @@ Status GrantService::keep_running(const target::Specification& wanted) const {
     if (!reply->damage.empty()) {
         return fail(ErrorKind::conflict, grant::with_recovery_hint(reply->damage));
     }
-    return {};
+    auto clients = wanted.clients;
+    return read_client_passwords(clients);
+}
+
+void GrantService::follow(const target::Specification& wanted) const {
+    const auto settings = grant_settings_of(request_.values, wanted);
+    if (settings && settings->enabled() && tree_.exists("iscsi/" + wanted.iqn).value_or(false)) {
+        static_cast<void>(restart(wanted, *settings, true));
+    }
 }
 
 Status GrantService::interrupt() const {

@@ -17,11 +17,14 @@ public:
     GrantService(const ocf::Request& request, const std::filesystem::path& run_directory,
                  target::ConfigTree& tree, Clock& clock);
 
-    /// Fills WANTED's access list from the record. An unusable record grants nothing.
+    /// Fills WANTED's access list from the record. An unusable record grants nothing. A standby
+    /// node asks the active one instead.
     Status load_access(target::Specification& wanted) const;
     /// Starts the service, or replaces it if it is outdated or does not answer. An error says why
     /// the target cannot issue grants.
     Status keep_running(const target::Specification& wanted) const;
+    /// Starts a standby node's service, if the target exists. Failures are left to the monitor.
+    void follow(const target::Specification& wanted) const;
     /// Before the LUNs change; sessions are not affected.
     Status interrupt() const;
     /// Before the target is removed.
@@ -30,7 +33,8 @@ public:
     [[nodiscard]] target::Specification as_reader(target::Specification wanted) const;
 
 private:
-    Status restart(const target::Specification& wanted, const GrantSettings& settings) const;
+    Status restart(const target::Specification& wanted, const GrantSettings& settings,
+                   bool standby) const;
 
     const ocf::Request& request_;
     target::ConfigTree& tree_;

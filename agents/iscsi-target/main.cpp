@@ -1,5 +1,6 @@
 #include "agents/iscsi-target/engine_choice.hpp"
 #include "agents/iscsi-target/grant_service.hpp"
+#include "agents/iscsi-target/reserving_engine.hpp"
 #include "agents/iscsi-target/settings.hpp"
 #include "agents/iscsi-target/target_agent.hpp"
 #include "agents/iscsi-target/worker.hpp"
@@ -7,6 +8,7 @@
 #include <twinsite/block/holders.hpp>
 #include <twinsite/log/log.hpp>
 #include <twinsite/process/service.hpp>
+#include <twinsite/target/alua.hpp>
 #include <twinsite/target/lio.hpp>
 #include <twinsite/target/tgt.hpp>
 
@@ -38,7 +40,8 @@ struct Assembly {
         : request(with_deadline(asked, clock))
         , support(runner, request.deadline)
         , tree(std::filesystem::path(target::lio_root))
-        , lio(tree, inspector, support, clock, request.deadline)
+        , kernel(tree, inspector, support, clock, request.deadline)
+        , lio(kernel, support, request, runner, clock)
         , daemon(std::filesystem::path(target::tgt_socket), request.deadline)
         , tgt(daemon, inspector, clock, request.deadline,
               {request.values.text("tgt_bstype"), request.values.text("tgt_bsoflags")},
@@ -54,7 +57,12 @@ struct Assembly {
     target::SystemLioSupport support;
     target::SystemConfigTree tree;
     target::SystemBackingInspector inspector;
-    target::Lio lio;
+    target::Lio kernel;
+    iscsi_target::ReservingEngine lio;
+    target::AluaEngine alua{{kernel, tree, inspector, support, runner, {clock, request.deadline}},
+                            iscsi_target::is_standby_resource(request.values)
+                                ? target::AluaRole::standby
+                                : target::AluaRole::active};
     target::TgtSocket daemon;
     target::Tgt tgt;
     iscsi_target::EitherEngine either;
@@ -67,13 +75,16 @@ struct Assembly {
 /// Whether ENGINE runs on this node; what does not run exports nothing. What cannot be told counts
 /// as running.
 bool runs(Assembly& assembly, const target::Engine& engine) {
-    if (&engine == &assembly.lio) {
+    if (&engine == &assembly.lio || &engine == &assembly.alua) {
         return assembly.support.state() != target::LioState::absent;
     }
     return assembly.daemon.runs().value_or(true);
 }
 
 target::Engine& engine(Assembly& assembly) {
+    if (assembly.request.values.is_set("alua_role")) {
+        return assembly.alua;
+    }
     const std::string& asked = assembly.request.values.text("implementation");
     if (!asked.empty()) {
         return asked == "lio" ? static_cast<target::Engine&>(assembly.lio) : assembly.tgt;
@@ -110,13 +121,48 @@ ocf::Outcome look(Assembly& assembly, ocf::Outcome (TargetAgent::*action)()) {
     return (agent.*action)();
 }
 
+/// In the background, because replacing a table waits while the mirror suspends I/O.
+void adopt_grown_devices(Assembly& assembly, const FileDescriptor& lock) {
+    const auto grown = iscsi_target::specification_of(assembly.request.values)
+                           .and_then([&](const target::Specification& wanted) {
+                               return assembly.alua.outgrown(wanted);
+                           });
+    if (grown && !grown->empty()) { // after a failure, the next monitor tries again
+        log::info("resizing {} LUNs whose devices have grown", grown->size());
+        static_cast<void>(process::run_in_background(
+            lock, [&] { static_cast<void>(target::AluaEngine::grow(*grown)); }));
+    }
+}
+
+/// Under the target's lock, because its other resource may be changing it.
+ocf::Outcome monitor_alua(Assembly& assembly) {
+    const ocf::Request& request = assembly.request;
+    const auto files = WorkFiles::open(run_directory, request.values.text("iqn"));
+    if (!files) {
+        return ocf::Outcome::of(files.error());
+    }
+    const auto lock = files->lock(
+        assembly.clock,
+        request.deadline.within(assembly.clock, request.deadline.left(assembly.clock) / 2));
+    if (!lock) { // that operation reports its own failure
+        return ocf::Outcome::of(request.probe ? ocf::ExitCode::error : ocf::ExitCode::degraded,
+                                lock.error().message);
+    }
+    ocf::Outcome outcome = look(assembly, &TargetAgent::monitor);
+    if (ocf::is_running(outcome.code)) {
+        adopt_grown_devices(assembly, *lock);
+    }
+    return outcome;
+}
+
 ocf::Outcome monitor(Assembly& assembly) {
     if (const auto luns = target::parse_luns(assembly.request.values.text("luns"))) {
         std::vector<std::string> paths(luns->size());
         std::ranges::transform(*luns, paths.begin(), &target::Lun::path);
         assembly.inspector.look_once_at(paths);
     }
-    return look(assembly, &TargetAgent::monitor);
+    return &engine(assembly) == &assembly.alua ? monitor_alua(assembly)
+                                               : look(assembly, &TargetAgent::monitor);
 }
 
 /// Run ACTION in a second process, under the target's lock.

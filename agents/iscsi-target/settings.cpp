@@ -16,7 +16,8 @@ namespace {
 
 using target::Specification;
 
-Status mark_read_only(Specification& specification, const std::string& text) {
+Status mark_luns(Specification& specification, const std::string& text,
+                 void (*mark)(target::Lun&)) {
     for (const std::string& word : split(text)) {
         const auto number =
             TRY(parse_integer(word, 0, static_cast<std::int64_t>(target::highest_lun)));
@@ -28,7 +29,7 @@ Status mark_read_only(Specification& specification, const std::string& text) {
             return fail(ErrorKind::invalid_config,
                         fmt::format("LUN {} is not listed in luns", number));
         }
-        lun->read_only = true;
+        mark(*lun);
     }
     return {};
 }
@@ -140,6 +141,45 @@ Status read_initiator_credentials(const std::string& file,
     return parsed ? parsed : fail(of_file(parsed.error(), file));
 }
 
+Status add_clients(Specification& made, const ocf::Values& values) {
+    TRY(take("clients", target::parse_clients(values.text("clients")), made.clients));
+    const auto emulated = made.lun_attributes.find("emulate_pr");
+    if (values.is_set("reservation_luns") && emulated != made.lun_attributes.end() &&
+        emulated->second == "0") {
+        return fail(ErrorKind::invalid_config,
+                    "reservation_luns cannot be used with alua_role or emulate_pr=0");
+    }
+    return take("reservation_luns",
+                mark_luns(made, values.text("reservation_luns"),
+                          [](target::Lun& lun) { lun.registrations.emplace(); }));
+}
+
+Status add_alua(Specification& made, const ocf::Values& values) {
+    const auto refuse = [](const char* why) { return fail(ErrorKind::invalid_config, why); };
+    if (values.is_set("alua_role") != values.is_set("alua_portals")) {
+        return refuse("alua_role and alua_portals must be set together");
+    }
+    if (!values.is_set("alua_role")) {
+        return {};
+    }
+    if (values.text("implementation") != "lio") {
+        return refuse("alua_role requires implementation=lio");
+    }
+    if (values.is_set("alua_state") || made.portals != std::vector<target::Portal>{{"0.0.0.0"}}) {
+        return refuse("alua_role cannot be used with alua_state or portals");
+    }
+    if (made.lun_attributes.emplace("emulate_pr", "0").first->second != "0") {
+        return refuse("alua_role requires emulate_pr=0: the nodes do not share reservations");
+    }
+    std::vector<target::AluaNode> nodes;
+    TRY(take("alua_portals", target::parse_alua_portals(values.text("alua_portals")), nodes));
+    const auto id = values.is_set("alua_id")
+                        ? values.integer("alua_id")
+                        : std::stol(target::derived_serial(made.iqn, 0).substr(0, 4), nullptr, 16);
+    made.alua = {.id = static_cast<unsigned>(id) % (target::highest_alua_id + 1)};
+    return {};
+}
+
 } // namespace
 
 Result<Specification> specification_of(const ocf::Values& values) {
@@ -153,7 +193,8 @@ Result<Specification> specification_of(const ocf::Values& values) {
     };
     then([&] { return take("luns", target::parse_luns(values.text("luns")), made.luns); });
     then([&] {
-        return take("read_only_luns", mark_read_only(made, values.text("read_only_luns")));
+        return take("read_only_luns", mark_luns(made, values.text("read_only_luns"),
+                                                [](target::Lun& lun) { lun.read_only = true; }));
     });
     then([&] {
         return take("portals", target::parse_portals(values.text("portals")), made.portals);
@@ -185,11 +226,31 @@ Result<Specification> specification_of(const ocf::Values& values) {
     if (!status) {
         return fail(status.error());
     }
+    TRY(add_alua(made, values));
+    TRY(add_clients(made, values));
     const auto grants = TRY(grant_settings_of(values, made));
     if (grants.enabled() && (grants.policy.enforced || !made.initiators.empty())) {
         made.access.emplace();
     }
     return made;
+}
+
+Result<Specification> local_specification(const ocf::Request& request) {
+    Specification made = TRY(specification_of(request.values));
+    if (!made.alua) {
+        return made;
+    }
+    const auto nodes = TRY(target::parse_alua_portals(request.values.text("alua_portals")));
+    for (const unsigned index : {0U, 1U}) {
+        if (to_lower(nodes[index].name) == to_lower(request.node())) {
+            made.portals = nodes[index].portals;
+            made.alua->local = index + 1;
+            made.alua->peer_portals = nodes[1 - index].portals;
+            return made;
+        }
+    }
+    return fail(ErrorKind::not_found,
+                fmt::format("node {} is not listed in alua_portals", request.node()));
 }
 
 Status read_secrets(Specification& specification, const ocf::Values& values) {

@@ -52,7 +52,10 @@ void tell_of_unreadable_proof(const target::Specification& wanted) {
 } // namespace
 
 Outcome TargetAgent::monitor() {
-    auto wanted = specification_of(request_.values);
+    auto wanted = local_specification(request_);
+    if (!wanted && wanted.error().kind == ErrorKind::not_found) {
+        wanted = specification_of(request_.values); // Pacemaker probes every node
+    }
     if (!wanted) {
         return Outcome::of(wanted.error());
     }
@@ -80,6 +83,13 @@ Outcome TargetAgent::monitor() {
 Outcome TargetAgent::judge(const target::Specification& wanted, const target::Exported& found,
                            const Status& secrets) {
     if (const auto all = target::differences(wanted, found); !all.empty()) {
+        // The two resources of an ALUA target are not reloaded at the same instant.
+        if (wanted.alua && all.size() == target::missing_luns(wanted, found).luns.size() +
+                                             target::surplus_luns(wanted, found).size()) {
+            return Outcome::of(ExitCode::degraded,
+                               all.front() +
+                                   "; do both resources of the target have the same luns?");
+        }
         return differs(all);
     }
     if (!secrets) {
@@ -92,7 +102,8 @@ Outcome TargetAgent::judge(const target::Specification& wanted, const target::Ex
                                                    ? served.error().message
                                                    : absence_of(unreachable.front()));
     }
-    if (request_.check_level >= 10) {
+    const bool serves_data = !is_standby_resource(request_.values);
+    if (request_.check_level >= 10 && serves_data) {
         target::Specification reachable =
             adapters_.grants != nullptr ? adapters_.grants->as_reader(wanted) : wanted;
         std::erase_if(reachable.portals, [&](const target::Portal& portal) {
@@ -110,7 +121,7 @@ Outcome TargetAgent::judge(const target::Specification& wanted, const target::Ex
         // Starting the target anew would bring no address.
         return Outcome::of(ExitCode::degraded, absence_of(unreachable.front()));
     }
-    std::string reason = warning(wanted, found);
+    std::string reason = serves_data ? warning(wanted, found) : "";
     return reason.empty() ? Outcome::ok() : Outcome::of(ExitCode::degraded, std::move(reason));
 }
 
@@ -131,7 +142,9 @@ std::string TargetAgent::warning(const target::Specification& wanted,
         return below;
     }
     for (const target::ExportedLun& lun : found.luns) {
-        if (lun.registrations.value_or(0) > 0) {
+        const auto configured = std::ranges::find(wanted.luns, lun.number, &target::Lun::number);
+        const bool saved = configured != wanted.luns.end() && configured->registrations;
+        if (lun.registrations.value_or(0) > 0 && !saved) {
             const bool one = *lun.registrations == 1;
             return fmt::format("LUN {} has {} registration{} for persistent reservations: a move "
                                "would lose {}",
@@ -146,7 +159,7 @@ std::string TargetAgent::warning(const target::Specification& wanted,
 }
 
 Outcome TargetAgent::start() {
-    auto wanted = specification_of(request_.values);
+    auto wanted = local_specification(request_);
     if (!wanted) {
         return Outcome::of(wanted.error());
     }
@@ -219,7 +232,7 @@ Status TargetAgent::export_luns(target::Specification wanted) {
 
 /// When this fails, Pacemaker stops the target and starts it.
 Outcome TargetAgent::reload() {
-    auto wanted = specification_of(request_.values);
+    auto wanted = local_specification(request_);
     if (!wanted) {
         return Outcome::of(wanted.error());
     }
@@ -274,7 +287,18 @@ Outcome TargetAgent::stop() {
             return Outcome::of(ended.error());
         }
     }
-    return ocf::outcome_of(adapters_.engine.stop(iqn, adapters_.progress));
+    const Status stopped = adapters_.engine.stop(iqn, adapters_.progress);
+    if (stopped && request_.values.text("alua_role") == "active") {
+        follow_grants();
+    }
+    return ocf::outcome_of(stopped);
+}
+
+void TargetAgent::follow_grants() {
+    auto wanted = local_specification(request_);
+    if (wanted && adapters_.grants != nullptr && read_secrets(*wanted, request_.values)) {
+        adapters_.grants->follow(*wanted);
+    }
 }
 
 Outcome TargetAgent::validate() {

@@ -33,7 +33,7 @@ public:
         , adapters_(std::move(adapters)) {}
 
     ocf::Outcome start();
-    /// Only `luns` has changed.
+    /// Only `luns` or `clients` has changed.
     ocf::Outcome reload();
     ocf::Outcome stop();
     ocf::Outcome monitor();
@@ -58,6 +58,9 @@ private:
     /// Completes a start or reload. Running guests need no grant service, so its failure is left to
     /// the monitor.
     ocf::Outcome serving(const target::Specification& wanted);
+
+    /// After an ALUA target has entered standby.
+    void follow_grants();
 
     /// FAILURE, after what start made is gone: initiators must not reach it.
     ocf::Outcome undone(const std::string& iqn, ocf::Outcome failure);

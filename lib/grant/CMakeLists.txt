@@ -5,7 +5,8 @@ find_package(Threads REQUIRED)
 
 twinsite_library(
   grant_service
-  SOURCES authority.cpp channel.cpp client.cpp codec.cpp rules.cpp server.cpp store.cpp
+  SOURCES authority.cpp channel.cpp client.cpp codec.cpp follower.cpp rules.cpp server.cpp
+          store.cpp
   LINK twinsite_base twinsite_initiator twinsite_log Threads::Threads
   PRIVATE PkgConfig::nettle nlohmann_json::nlohmann_json)
 twinsite_library(grant SOURCES domain.cpp LINK twinsite_grant_service twinsite_xml)

@@ -5,9 +5,11 @@
 #include <twinsite/grant/store.hpp>
 
 #include <fmt/format.h>
+#include <netdb.h>
 #include <poll.h>
 #include <sys/socket.h>
 
+#include <algorithm>
 #include <array>
 #include <cerrno>
 
@@ -38,6 +40,49 @@ Result<std::size_t> when_ready(const FileDescriptor& socket, short event, const 
 }
 
 } // namespace
+
+std::vector<Connection> connect_to_all(const std::vector<std::string>& hosts, std::uint16_t port) {
+    std::vector<Connection> pending;
+    for (const std::string& host : hosts) {
+        addrinfo hints{};
+        hints.ai_socktype = SOCK_STREAM;
+        hints.ai_flags = AI_NUMERICHOST | AI_NUMERICSERV;
+        addrinfo* found = nullptr;
+        if (::getaddrinfo(host.c_str(), std::to_string(port).c_str(), &hints, &found) != 0) {
+            continue;
+        }
+        const CHandle<addrinfo, freeaddrinfo> owner(found);
+        FileDescriptor socket(
+            ::socket(found->ai_family, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0));
+        if (socket.valid() && (::connect(socket.get(), found->ai_addr, found->ai_addrlen) == 0 ||
+                               errno == EINPROGRESS)) {
+            pending.push_back({host, std::move(socket)});
+        }
+    }
+    return pending;
+}
+
+std::optional<Connection> next_greeted(std::vector<Connection>& pending, const TimeLimit& limit) {
+    while (!pending.empty()) {
+        std::vector<pollfd> waiting(pending.size());
+        std::ranges::transform(pending, waiting.begin(), [](const Connection& each) {
+            return pollfd{.fd = each.socket.get(), .events = POLLIN, .revents = 0};
+        });
+        const auto timeout = static_cast<int>(limit.deadline.left(limit.clock).count());
+        if (::poll(waiting.data(), waiting.size(), timeout) <= 0) {
+            break;
+        }
+        const auto ready =
+            std::ranges::find_if(waiting, [](const pollfd& each) { return each.revents != 0; });
+        const auto position = pending.begin() + (ready - waiting.begin());
+        Connection connection = std::move(*position);
+        pending.erase(position);
+        if (ready->revents == POLLIN) {
+            return connection;
+        }
+    }
+    return std::nullopt;
+}
 
 Status send_line(const FileDescriptor& socket, std::string line, const TimeLimit& limit) {
     line += '\n';

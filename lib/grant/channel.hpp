@@ -12,10 +12,21 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 namespace twinsite::grant {
 
 inline constexpr std::string_view greeting_prefix = "twinsite-grant ";
+
+struct Connection {
+    std::string host{};
+    FileDescriptor socket{};
+};
+
+/// Begins to connect to all HOSTS, which are numeric. Those that fail at once are left out.
+std::vector<Connection> connect_to_all(const std::vector<std::string>& hosts, std::uint16_t port);
+/// Removes and returns the next connection whose service has sent its greeting.
+std::optional<Connection> next_greeted(std::vector<Connection>& pending, const TimeLimit& limit);
 
 /// Errors: unreachable, timeout.
 Status send_line(const FileDescriptor& socket, std::string line, const TimeLimit& limit);

@@ -3,6 +3,7 @@
 
 #include <twinsite/base/file.hpp>
 #include <twinsite/grant/client.hpp>
+#include <twinsite/grant/follower.hpp>
 #include <twinsite/initiator/connection.hpp>
 
 #include <fmt/format.h>
@@ -18,6 +19,9 @@ constexpr Milliseconds attempt_timeout{10000};
 constexpr Milliseconds retry_interval{200};
 /// For the session of a previous user that has just exited.
 constexpr Milliseconds logout_timeout{3000};
+/// The first delays every start of a VM while the standby node is down.
+constexpr Milliseconds standby_connect_timeout{500};
+constexpr Milliseconds standby_copy_timeout{3000};
 
 Result<std::string> exchange_lines(const FileDescriptor& socket, const std::string& key,
                                    const std::string& request, const TimeLimit& limit) {
@@ -33,6 +37,75 @@ Result<std::string> exchange_lines(const FileDescriptor& socket, const std::stri
         return fail(ErrorKind::permission, "its grant key is missing or differs from this node's");
     }
     return std::string(*reply);
+}
+
+Result<Reply> reply_from(const std::string& host, std::string_view text) {
+    Reply reply = TRY(decode_reply(text));
+    reply.host = host;
+    return reply;
+}
+
+bool is_from_standby(const Result<Reply>& reply) {
+    return !reply && reply.error() == standby_error();
+}
+
+Result<Reply> ask_only_host(const Endpoint& endpoint, const Request& request,
+                            const std::string& key, const TimeLimit& limit) {
+    const auto socket = initiator::connect_to(endpoint.host, endpoint.port, limit.clock,
+                                              limit.deadline.within(limit.clock, connect_timeout));
+    if (!socket) {
+        return fail(ErrorKind::unreachable, socket.error().message);
+    }
+    const auto text = exchange_lines(*socket, key, encode_request(request, endpoint.iqn), limit);
+    if (!text) {
+        return fail(text.error().in(fmt::format("{}:{}", endpoint.host, endpoint.port)));
+    }
+    return reply_from(endpoint.host, *text);
+}
+
+/// Makes the standby node admit new names now. Otherwise it does so within seconds.
+void update_standby(const std::vector<std::string>& hosts, const Endpoint& endpoint,
+                    const std::string& key, const TimeLimit& limit) {
+    const TimeLimit connecting{limit.clock,
+                               limit.deadline.within(limit.clock, standby_connect_timeout)};
+    const TimeLimit copying{limit.clock, limit.deadline.within(limit.clock, standby_copy_timeout)};
+    auto pending = connect_to_all(hosts, endpoint.port);
+    while (const auto next = next_greeted(pending, connecting)) {
+        const std::string request = encode_request({Verb::verify}, endpoint.iqn);
+        if (is_from_standby(
+                exchange_lines(next->socket, key, request, copying).and_then(decode_reply))) {
+            return;
+        }
+    }
+}
+
+Result<Reply> ask_active_host(const Endpoint& endpoint, const Request& request,
+                              const std::string& key, const TimeLimit& limit) {
+    std::vector<std::string> hosts{endpoint.host};
+    hosts.insert(hosts.end(), endpoint.other_hosts.begin(), endpoint.other_hosts.end());
+    Error error{ErrorKind::unreachable,
+                fmt::format("no portal address responds on port {}", endpoint.port)};
+    const TimeLimit connecting{limit.clock, limit.deadline.within(limit.clock, connect_timeout)};
+    auto pending = connect_to_all(hosts, endpoint.port);
+    while (const auto next = next_greeted(pending, connecting)) {
+        const auto text =
+            exchange_lines(next->socket, key, encode_request(request, endpoint.iqn), limit);
+        if (!text) {
+            error = text.error().in(fmt::format("{}:{}", next->host, endpoint.port));
+            continue;
+        }
+        auto reply = reply_from(next->host, *text);
+        if (is_from_standby(reply)) {
+            error = error.kind == ErrorKind::unreachable ? reply.error() : error;
+            continue;
+        }
+        if (reply && request.verb != Verb::list && request.verb != Verb::verify) {
+            std::erase(hosts, next->host);
+            update_standby(hosts, endpoint, key, limit);
+        }
+        return reply;
+    }
+    return fail(error);
 }
 
 } // namespace
@@ -65,17 +138,9 @@ std::string with_recovery_hint(std::string_view problem) {
 Result<Reply> NetworkClient::ask(const Endpoint& endpoint, const Request& request,
                                  const Deadline& deadline) {
     const std::string key = TRY(read_key(key_file_));
-    const auto socket = initiator::connect_to(endpoint.host, endpoint.port, clock_,
-                                              deadline.within(clock_, connect_timeout));
-    if (!socket) {
-        return fail(ErrorKind::unreachable, socket.error().message);
-    }
-    const auto text =
-        exchange_lines(*socket, key, encode_request(request, endpoint.iqn), {clock_, deadline});
-    if (!text) {
-        return fail(text.error().in(fmt::format("{}:{}", endpoint.host, endpoint.port)));
-    }
-    auto reply = decode_reply(*text);
+    auto reply = endpoint.other_hosts.empty()
+                     ? ask_only_host(endpoint, request, key, {clock_, deadline})
+                     : ask_active_host(endpoint, request, key, {clock_, deadline});
     const bool issues = request.verb == Verb::acquire || request.verb == Verb::extend;
     if (reply && issues && reply->grants.size() != request.grants.size()) {
         return fail(ErrorKind::protocol, "the reply does not contain one grant per disk");

@@ -29,7 +29,8 @@ Status check_claim(const Claim& claim, const Policy& policy) {
         return fail(ErrorKind::not_found,
                     fmt::format("LUN {} does not exist or holds the grant record", claim.lun));
     }
-    if (claim.access == Access::exclusive && policy.external.contains(claim.lun)) {
+    if (claim.access == Access::exclusive &&
+        (policy.external.contains(claim.lun) || policy.exported.contains(claim.lun))) {
         return fail(
             ErrorKind::conflict,
             fmt::format("LUN {} is open to external initiators, but the disk is not shareable",

@@ -47,7 +47,8 @@ Result<Backings> inspect_luns(BackingInspector& inspector, const Specification& 
                                         lun.number, lun.path));
             }
         }
-        backing->thin = backing->kind == Backing::Kind::block && inspector.is_thin(lun.path);
+        backing->thin =
+            lun.thin || (backing->kind == Backing::Kind::block && inspector.is_thin(lun.path));
         backings.emplace(lun.number, *backing);
     }
     return backings;

@@ -28,10 +28,23 @@ struct Policy {
     std::set<std::uint64_t> luns{};     ///< those that can be claimed
     std::set<std::uint64_t> external{}; ///< also used without a grant, so never exclusive
     bool enforced = true;
+    std::set<std::uint64_t> exported{}; ///< to individual clients; never exclusive either
+};
+
+/// Answers the requests of a grant service. Thread-safe.
+class Responder {
+public:
+    Responder() = default;
+    Responder(const Responder&) = delete;
+    Responder& operator=(const Responder&) = delete;
+    virtual ~Responder() = default;
+
+    [[nodiscard]] virtual std::uint64_t generation() const = 0;
+    virtual Result<Reply> handle(const Request& request, std::uint64_t seen) = 0;
 };
 
 /// Thread-safe. A list request never waits for I/O.
-class Authority {
+class Authority : public Responder {
 public:
     Authority(Medium& medium, Gate& gate, Policy policy)
         : store_(medium)
@@ -41,11 +54,11 @@ public:
     /// Loads and enforces the record. After a failure, the next change tries again.
     Status open();
 
-    [[nodiscard]] std::uint64_t generation() const;
+    [[nodiscard]] std::uint64_t generation() const override;
 
     /// SEEN is generation() from before the client could send REQUEST. A request never displaces a
     /// grant that is newer, however long it was delayed.
-    Result<Reply> handle(const Request& request, std::uint64_t seen);
+    Result<Reply> handle(const Request& request, std::uint64_t seen) override;
 
 private:
     Status load();

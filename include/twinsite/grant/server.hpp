@@ -10,7 +10,7 @@
 namespace twinsite::grant {
 
 struct Service {
-    Authority& authority;
+    Responder& authority;
     std::string iqn;
     std::string key_file; ///< read for each request, so the key can be replaced
 };

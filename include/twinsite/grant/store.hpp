@@ -1,5 +1,5 @@
 // The grant record on its volume: two copies of at most 1 MiB, at offsets 0 and 1 MiB. The rest of
-// the volume is reserved and never written.
+// the volume is for persistent reservations.
 #pragma once
 
 #include <twinsite/base/result.hpp>

@@ -108,6 +108,13 @@ private:
 /// Whether this kernel has LIO and its iSCSI fabric: loaded, built in, or as modules it can load.
 bool kernel_offers_lio();
 
+/// NAME has underscores. Error not_installed.
+Status load_kernel_module(const std::string& name, process::CommandRunner& runner,
+                          const Deadline& deadline);
+
+/// Where LIO saves persistent reservations.
+std::filesystem::path lio_reservation_directory();
+
 /// Where the kernel shows LIO.
 inline constexpr std::string_view lio_root = "/sys/kernel/config/target";
 

@@ -15,6 +15,7 @@ Status enforce_access(ConfigTree& tree, const Specification& wanted, Clock& cloc
 
 /// False if INITIATOR has no ACL.
 Result<bool> has_session(ConfigTree& tree, std::string_view iqn, std::string_view initiator);
+Result<bool> has_session(ConfigTree& tree, const Specification& wanted, std::string_view initiator);
 
 /// Closes the portals and all sessions without reading the ACLs. This releases an ACL removal that
 /// waits for a session which logged in at the same moment.

@@ -37,16 +37,41 @@ Result<bool> may_remain(ConfigTree& tree, lio::AclFolder& acl, const Permissions
     return !acl.luns.empty();
 }
 
+/// Changes a client's ACL in place, so that it keeps its session and its other reservations.
+Status update_client(ConfigTree& tree, lio::AclFolder& acl, const Client& client,
+                     const Permissions& permissions, const TimeLimit& limit) {
+    const bool authenticated = TRY(tree.read(acl.path + "/attrib/authentication")) == "1";
+    for (lio::LunFolder& mapped : std::exchange(acl.luns, {})) {
+        if (authenticated && TRY(is_permitted(tree, mapped, permissions))) {
+            acl.luns.push_back(std::move(mapped));
+        } else {
+            TRY(lio::remove(tree, lio::unmapping_steps(mapped), without_progress, limit));
+        }
+    }
+    const Switches credentials{{acl.path + "/auth/userid", client.incoming.user},
+                               {acl.path + "/auth/password", client.incoming.password}};
+    for (const auto& [path, value] : credentials) {
+        if (!client.incoming.password.empty() && TRY(tree.read(path)) != value) {
+            TRY(tree.write(path, value));
+        }
+    }
+    return {};
+}
+
 } // namespace
 
 Status enforce_access(ConfigTree& tree, const Specification& wanted, Clock& clock) {
     const TimeLimit no_retries{clock, Deadline(clock.now())};
     AccessList missing = wanted.access.value_or(AccessList{});
     std::set<std::string> existing;
-    auto acls = TRY(lio::take_acls(tree, lio::group_path(wanted.iqn)));
+    auto acls = TRY(lio::take_acls(tree, lio::local_group_path(wanted)));
     for (lio::AclFolder& acl : acls) {
         const std::string name(lio::base_name(acl.path));
         Permissions& permissions = missing[name];
+        if (const auto client = std::ranges::find(wanted.clients, name, &Client::name);
+            client != wanted.clients.end()) {
+            TRY(update_client(tree, acl, *client, permissions, no_retries));
+        }
         if (TRY(may_remain(tree, acl, permissions))) {
             existing.insert(name);
             for (const lio::LunFolder& mapped : acl.luns) {
@@ -63,8 +88,15 @@ Status enforce_access(ConfigTree& tree, const Specification& wanted, Clock& cloc
 }
 
 Result<bool> has_session(ConfigTree& tree, std::string_view iqn, std::string_view initiator) {
-    const auto info =
-        tree.read(fmt::format("{}/acls/{}/info", lio::group_path(iqn), lio::acl_name(initiator)));
+    Specification wanted;
+    wanted.iqn = iqn;
+    return has_session(tree, wanted, initiator);
+}
+
+Result<bool> has_session(ConfigTree& tree, const Specification& wanted,
+                         std::string_view initiator) {
+    const auto info = tree.read(
+        fmt::format("{}/acls/{}/info", lio::local_group_path(wanted), lio::acl_name(initiator)));
     if (!info && info.error().kind == ErrorKind::not_found) {
         return false;
     }

@@ -190,8 +190,16 @@ std::string target_path(std::string_view iqn) {
     return fmt::format("{}/{}", fabric, iqn);
 }
 
-std::string group_path(std::string_view iqn) {
-    return target_path(iqn) + "/tpgt_1";
+std::string group_path(std::string_view iqn, unsigned tag) {
+    return fmt::format("{}/tpgt_{}", target_path(iqn), tag);
+}
+
+std::string local_group_path(const Specification& wanted) {
+    return group_path(wanted.iqn, wanted.alua ? wanted.alua->local : 1);
+}
+
+std::string port_group_path(std::string_view store, bool local) {
+    return fmt::format("{}/alua/{}", store, local ? "local" : "peer");
 }
 
 std::string sessions_path(std::string_view iqn) {
@@ -273,10 +281,11 @@ Result<Inventory> take_inventory(ConfigTree& tree, std::string_view iqn) {
     return inventory;
 }
 
-std::vector<std::string> additions(const Inventory& inventory) {
+std::vector<std::string> additions(const Inventory& inventory, bool alua) {
     std::vector<std::string> all;
     for (const PortalGroup& group : inventory.groups) {
-        if (group.path != group_path(inventory.iqn)) {
+        if (group.path != group_path(inventory.iqn) &&
+            !(alua && group.path == group_path(inventory.iqn, 2))) {
             all.push_back(fmt::format("it has a portal group {}", base_name(group.path)));
         }
         const auto luns = foreign_luns(group, inventory.iqn);

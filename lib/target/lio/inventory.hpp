@@ -37,7 +37,16 @@ std::string backstore_name(std::string_view iqn, std::uint64_t lun);
 bool is_backstore_of(std::string_view name, std::string_view iqn);
 
 std::string target_path(std::string_view iqn);
-std::string group_path(std::string_view iqn); ///< of tpgt_1
+std::string group_path(std::string_view iqn, unsigned tag = 1);
+/// The portal group that has this node's portals and ACLs.
+std::string local_group_path(const Specification& wanted);
+/// The target port group of this node or its peer, in a backing store of an ALUA target.
+std::string port_group_path(std::string_view store, bool local);
+/// Its access state while this node is ACTIVE or not. A standby node reports its peer as active:
+/// Linux applies one node's report to the paths of both, and would fail the working ones.
+constexpr const char* port_group_state(bool local, bool active) {
+    return local == active ? "0" : "2";
+}
 /// How many sessions the target has; one that closes counts until the kernel is done with it.
 std::string sessions_path(std::string_view iqn);
 
@@ -124,7 +133,7 @@ Result<std::string> holder_of_serial(ConfigTree& tree, std::string_view serial);
 
 /// What somebody else added to a target of ours: a LUN on a backing store of theirs, a portal
 /// group.
-std::vector<std::string> additions(const Inventory& inventory);
+std::vector<std::string> additions(const Inventory& inventory, bool alua = false);
 
 /// "" when this agent built what is there, else what shows that somebody else did. A target with a
 /// LUN of ours is ours. The order in which targets are built and taken down makes that visible in

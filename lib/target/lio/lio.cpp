@@ -217,7 +217,8 @@ void tell_lost_reservations(ConfigTree& tree, std::string_view iqn) {
     }
     for (const lio::Backstore& store : inventory->backstores) {
         const auto text = tree.read(store.path + "/pr/res_pr_registered_i_pts");
-        if (const unsigned count = text ? lio::count_registrations(*text) : 0; count > 0) {
+        if (const unsigned count = text ? lio::count_registrations(*text) : 0;
+            count > 0 && tree.read(store.path + "/attrib/force_pr_aptpl").value_or("") != "1") {
             log::warning(
                 "{}: stopping the target discards {} registrations for persistent reservations",
                 lio::base_name(store.path), count);

@@ -63,11 +63,13 @@ public:
         const auto sessions = parse_integer(read_.text(sessions_path(inventory.iqn)), 0, INT32_MAX);
         found.sessions = static_cast<unsigned>(sessions.value_or(0));
         for (const PortalGroup& group : inventory.groups) {
-            if (group.path == group_path(inventory.iqn)) {
+            if (group.path == local_group_path(wanted_)) {
                 portal_group(group, found);
+            } else if (wanted_.alua && group.enabled) {
+                found.faults.emplace_back("the other node's portal group is enabled");
             }
         }
-        for (const std::string& addition : additions(inventory)) {
+        for (const std::string& addition : additions(inventory, wanted_.alua.has_value())) {
             found.faults.push_back("unexpected addition to the target: " + addition);
         }
         if (!read_.status()) {
@@ -123,7 +125,7 @@ private:
         if (!folder.links.empty()) {
             store(folder.links.front().target, lun);
         }
-        if (!wanted_.alua_state.empty()) {
+        if (wanted_.alua || !wanted_.alua_state.empty()) {
             const auto state = between(read_.text(folder.path + "/alua_tg_pt_gp"),
                                        "TG Port Primary Access State: ", "\n");
             lun.alua_state = to_lower(state.value_or(""));

@@ -16,18 +16,24 @@ public:
     Build(const Specification& wanted, const Backings& backings)
         : wanted_(wanted)
         , backings_(backings)
-        , group_(group_path(wanted.iqn)) {}
+        , group_(local_group_path(wanted)) {}
 
     std::vector<Step> take() {
         for (const Lun& lun : wanted_.luns) {
             backstore(lun);
         }
-        target();
-        for (const Lun& lun : wanted_.luns) {
-            exported_lun(lun);
+        shared_folder(std::string(fabric), "the iSCSI fabric");
+        folder(target_path(wanted_.iqn), "the target");
+        for (unsigned tag = 1; tag <= last_tag(); ++tag) {
+            portal_group(tag);
+            for (const Lun& lun : wanted_.luns) {
+                exported_lun(lun, tag);
+            }
         }
         admit(wanted_.access ? *wanted_.access : listed_access());
-        write(group_ + "/enable", "1", "enabling the target");
+        write(group_ + "/enable", "1",
+              wanted_.alua ? "enabling the target, whose alua_id must be unique"
+                           : "enabling the target");
         for (const Portal& portal : wanted_.portals) {
             const std::string path = fmt::format("{}/np/{}", group_, portal.text());
             folder(path, fmt::format("portal {}", portal.text()));
@@ -42,7 +48,9 @@ public:
     std::vector<Step> take_luns() {
         for (const Lun& lun : wanted_.luns) {
             backstore(lun);
-            exported_lun(lun);
+            for (unsigned tag = 1; tag <= last_tag(); ++tag) {
+                exported_lun(lun, tag);
+            }
         }
         if (!wanted_.access) {
             for (const auto& [name, permissions] : listed_access()) {
@@ -75,6 +83,11 @@ private:
     void write_if_known(const std::string& path, std::string value, std::string purpose) {
         write(path, std::move(value), std::move(purpose));
         steps_.back().optional = true;
+    }
+
+    [[nodiscard]] unsigned last_tag() const { return wanted_.alua ? 2 : 1; }
+    [[nodiscard]] bool is_local(unsigned tag) const {
+        return group_path(wanted_.iqn, tag) == group_;
     }
 
     [[nodiscard]] const Backing& backing(const Lun& lun) const { return backings_.at(lun.number); }
@@ -110,6 +123,30 @@ private:
         }
         if (!wanted_.alua_state.empty()) {
             alua(lun, path);
+        }
+        if (wanted_.alua) {
+            port_groups(lun, path);
+        }
+        if (lun.registrations) { // LIO accepts these only before the LUN is exported
+            const std::string purpose = fmt::format("reservations of LUN {}", lun.number);
+            write(path + "/attrib/force_pr_aptpl", "1", purpose);
+            for (const std::string& record : *lun.registrations) {
+                write(path + "/pr/res_aptpl_metadata", record, purpose);
+            }
+        }
+    }
+
+    void port_groups(const Lun& lun, const std::string& path) {
+        const std::string what = fmt::format("target port groups of LUN {}", lun.number);
+        // A new LUN is in the default group for a moment.
+        write(path + "/alua/default_tg_pt_gp/alua_access_state", port_group_state(true, false),
+              what);
+        for (unsigned tag = 1; tag <= last_tag(); ++tag) {
+            const std::string group = port_group_path(path, is_local(tag));
+            folder(group, what);
+            write(group + "/tg_pt_gp_id", std::to_string(tag), what);
+            write(group + "/alua_access_type", "1", what);
+            write(group + "/alua_access_state", port_group_state(is_local(tag), false), what);
         }
     }
 
@@ -160,11 +197,19 @@ private:
                            [](const Initiator& one) { return !one.incoming.empty(); });
     }
 
-    void target() {
+    void portal_group(unsigned tag) {
+        const std::string path = group_path(wanted_.iqn, tag);
+        folder(path, "the portal group");
+        if (wanted_.alua) {
+            // Both nodes must report the same port IDs. Older kernels count a LUN's ports; newer
+            // ones count all of a node's portal groups, from 1.
+            write_if_known(path + "/rtpi", std::to_string(0x7fffU + 2 * wanted_.alua->id + tag),
+                           "the relative target port ID");
+        }
+        if (!is_local(tag)) {
+            return;
+        }
         const bool open = wanted_.open_to_all();
-        shared_folder(std::string(fabric), "the iSCSI fabric");
-        folder(target_path(wanted_.iqn), "the target");
-        folder(group_, "the portal group");
         const auto attribute = [&](std::string_view name, bool on) {
             write(fmt::format("{}/attrib/{}", group_, name), on ? "1" : "0", std::string(name));
         };
@@ -198,13 +243,18 @@ private:
         }
     }
 
-    void exported_lun(const Lun& lun) {
-        const std::string path = fmt::format("{}/lun/lun_{}", group_, lun.number);
+    void exported_lun(const Lun& lun, unsigned tag) {
+        const std::string path =
+            fmt::format("{}/lun/lun_{}", group_path(wanted_.iqn, tag), lun.number);
         const std::string what = fmt::format("LUN {}", lun.number);
         folder(path, what);
         link(fmt::format("{}/{}", path, lun_link), store_path(lun), what);
         if (!wanted_.alua_state.empty()) {
             write(path + "/alua_tg_pt_gp", std::string(alua_group), what);
+        }
+        if (wanted_.alua) {
+            write(path + "/alua_tg_pt_gp",
+                  std::string(base_name(port_group_path("", is_local(tag)))), what);
         }
     }
 
@@ -235,9 +285,29 @@ private:
             wanted_.initiators, [&](const Initiator& one) { return acl_name(one.name) == name; });
         const Initiator initiator = listed == wanted_.initiators.end() ? Initiator{name} : *listed;
         folder(path, fmt::format("initiator {}", initiator.name));
+        if (const auto client = std::ranges::find(wanted_.clients, name, &Client::name);
+            client != wanted_.clients.end()) {
+            client_acl(*client, path);
+            return;
+        }
+        if (wanted_.alua) { // the minimum: a host retries a silent session's writes on another path
+            write(path + "/attrib/nopin_timeout", "3", "session timeouts");
+            write(path + "/attrib/nopin_response_timeout", "3", "session timeouts");
+        }
         credentials(path + "/auth",
                     initiator.incoming.empty() ? wanted_.incoming : initiator.incoming,
                     initiator.outgoing.empty() ? wanted_.outgoing : initiator.outgoing);
+    }
+
+    /// It exists even without a password, because a reservation needs its holder's ACL.
+    void client_acl(const Client& client, const std::string& path) {
+        const std::string what = fmt::format("requiring CHAP of {}", client.name);
+        write(path + "/attrib/authentication", "1", what);
+        if (!client.incoming.password.empty()) {
+            credentials(path + "/auth", client.incoming, {});
+        }
+        // A new queue depth ends any session that began before CHAP was required.
+        write(path + "/cmdsn_depth", "128", what);
     }
 
     void mapped_luns(const std::string& name, const Permissions& permissions) {
@@ -294,7 +364,6 @@ public:
         }
     }
     void group(const PortalGroup& group) {
-        close(group);
         steps_.push_back({Step::Verb::await_zero, sessions_, {}, "the end of the last session"});
         for (const AclFolder& each : group.acls) {
             acl(each);
@@ -362,6 +431,12 @@ std::vector<Step> acl_removal_steps(const AclFolder& acl) {
     return removal.take();
 }
 
+std::vector<Step> unmapping_steps(const LunFolder& mapped) {
+    Removal removal;
+    removal.lun(mapped, std::string(base_name(mapped.path)));
+    return removal.take();
+}
+
 std::vector<Step> closing_steps(const Inventory& inventory) {
     Removal removal;
     for (const PortalGroup& group : inventory.groups) {
@@ -372,6 +447,9 @@ std::vector<Step> closing_steps(const Inventory& inventory) {
 
 std::vector<Step> removal_steps(const Inventory& inventory) {
     Removal removal(inventory.iqn);
+    for (const PortalGroup& group : inventory.groups) { // sessions are counted per target
+        removal.close(group);
+    }
     for (const PortalGroup& group : ours_last(inventory)) {
         removal.group(group);
     }

@@ -50,6 +50,7 @@ std::vector<Step> admission_steps(const Specification& wanted, const AccessList&
                                   std::set<std::string> existing);
 
 std::vector<Step> acl_removal_steps(const AclFolder& acl);
+std::vector<Step> unmapping_steps(const LunFolder& mapped);
 
 /// The beginning of removal_steps(): afterwards no initiator is connected.
 std::vector<Step> closing_steps(const Inventory& inventory);

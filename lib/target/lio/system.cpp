@@ -42,9 +42,7 @@ bool core_is_loaded() {
 /// LIO writes a file there with every PERSISTENT RESERVE OUT and refuses the command when it cannot
 /// (drivers/target/target_core_pr.c, __core_scsi3_write_aptpl_to_file). targetcli makes the folder.
 void make_reservations_folder() {
-    const auto root = read_file(std::filesystem::path(lio_root) / "dbroot", 4096);
-    const std::filesystem::path folder =
-        std::filesystem::path(root ? trim(*root) : std::string_view("/var/target")) / "pr";
+    const std::filesystem::path folder = lio_reservation_directory();
     std::error_code failed;
     if (is_there(folder)) {
         return;
@@ -167,6 +165,25 @@ bool same_storage(const Backing& a, const Backing& b) {
     return a.kind == b.kind && a.device_number == b.device_number && a.inode == b.inode;
 }
 
+std::filesystem::path lio_reservation_directory() {
+    const auto root = read_file(std::filesystem::path(lio_root) / "dbroot", 4096);
+    return std::filesystem::path(root ? trim(*root) : std::string_view("/var/target")) / "pr";
+}
+
+Status load_kernel_module(const std::string& name, process::CommandRunner& runner,
+                          const Deadline& deadline) {
+    if (is_there(std::filesystem::path("/sys/module") / name)) {
+        return {};
+    }
+    const auto loaded =
+        TRY(runner.run({.argv = {"modprobe", name}, .input = {}, .environment = {}}, deadline));
+    if (!loaded.ok()) {
+        return fail(ErrorKind::not_installed, fmt::format("kernel module {} cannot be loaded: {}",
+                                                          name, loaded.error_text()));
+    }
+    return {};
+}
+
 bool kernel_offers_lio() {
     if (core_is_loaded() || is_there(lio_root)) {
         return true;
@@ -216,16 +233,7 @@ Status SystemLioSupport::prepare() {
     if (!is_there(std::filesystem::path(lio_root) / "iscsi")) {
         const std::array<const char*, 2> modules{"target_core_mod", "iscsi_target_mod"};
         for (const char* name : modules) {
-            if (is_there(std::filesystem::path("/sys/module") / name)) {
-                continue;
-            }
-            const auto loaded = TRY(runner_.run(
-                {.argv = {"modprobe", name}, .input = {}, .environment = {}}, deadline_));
-            if (!loaded.ok()) {
-                return fail(ErrorKind::not_installed,
-                            fmt::format("kernel module {} cannot be loaded: {}", name,
-                                        loaded.error_text()));
-            }
+            TRY(load_kernel_module(name, runner_, deadline_));
         }
     }
     Status revealed = reveal();

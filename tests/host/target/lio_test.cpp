@@ -39,13 +39,16 @@ protected:
     }
 
     /// Shell text inside a fresh node; see the file scenario beside this one.
-    static std::string in_node(const std::string& text) {
-        const process::Command command{
-            .argv = {TWINSITE_NODE_RUN, "--install", TWINSITE_TEST_BUILD_DIR, "--share",
-                     TWINSITE_TEST_SOURCE_DIR, "--disk", "64", "--disk", "64", "--timeout", "300",
-                     "--", "/lab/share/scenario", text},
-            .input = {},
-            .environment = {}};
+    static std::string in_node(const std::string& text, bool full_root = false) {
+        process::Command command{.argv = {TWINSITE_NODE_RUN, "--install", TWINSITE_TEST_BUILD_DIR,
+                                          "--share", TWINSITE_TEST_SOURCE_DIR, "--disk", "64",
+                                          "--disk", "64", "--timeout", "300", "--",
+                                          "/lab/share/scenario", text},
+                                 .input = {},
+                                 .environment = {}};
+        if (full_root) {
+            command.argv.insert(command.argv.begin() + 1, "--full");
+        }
         const auto output = process::SystemCommandRunner().run(
             command, Deadline::after(SystemClock(), Milliseconds(380'000)));
         return output ? output->out + output->err : output.error().message;
@@ -69,6 +72,15 @@ TEST_F(Lio, admits_only_the_holder_of_a_grant) {
 
 TEST_F(Lio, grants_follow_a_vm_through_a_restore_and_a_disk_move) {
     EXPECT_THAT(in_node("python3 -B /lab/share/grants.py vm"), HasSubstr("all checks passed"));
+}
+
+TEST_F(Lio, an_alua_target_serves_only_while_it_is_active) {
+    EXPECT_THAT(in_node("python3 -B /lab/share/alua.py", true), HasSubstr("all checks passed"));
+}
+
+TEST_F(Lio, a_preempted_initiator_stays_locked_out) {
+    EXPECT_THAT(in_node("python3 -B /lab/share/reservations.py", true),
+                HasSubstr("all checks passed"));
 }
 
 TEST_F(Lio, passes_ocf_tester) {

@@ -292,5 +292,22 @@ TEST_F(GrantAuthority, answers_monitors_while_a_write_is_blocked) {
     acquire();
 }
 
+TEST_F(GrantAuthority, a_joined_name_lasts_as_long_as_its_grant) {
+    const std::string issued = acquire();
+    const std::string joined = joined_name(issued, "rz1-b");
+    EXPECT_FALSE(ask(Verb::join, "rosa", {1}, joined));
+    EXPECT_FALSE(ask(Verb::join, "rot", {2}, joined));
+    EXPECT_FALSE(ask(Verb::join, "rot", {1}, issued + ":/x"));
+    EXPECT_TRUE(ask(Verb::join, "rot", {1}, joined));
+    EXPECT_TRUE(ask(Verb::join, "rot", {1}, joined));
+    fail_over();
+    EXPECT_THAT(writers(), UnorderedElementsAre(issued, joined));
+    const std::string successor = acquire();
+    EXPECT_FALSE(ask(Verb::join, "rot", {1}, joined));
+    const std::string reader = acquire("rosa", {1, Access::read});
+    EXPECT_TRUE(ask(Verb::join, "rosa", {1}, joined_name(reader, "rz1-b")));
+    EXPECT_THAT(writers(), ElementsAre(successor));
+}
+
 } // namespace
 } // namespace twinsite::grant
