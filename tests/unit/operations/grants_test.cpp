@@ -4,6 +4,7 @@
 
 #include <twinsite/base/file.hpp>
 #include <twinsite/operations/grants.hpp>
+#include <twinsite/operations/reservations.hpp>
 
 #include <gmock/gmock.h>
 
@@ -95,6 +96,36 @@ TEST(GrantOperations, enforcement_is_refused_while_a_vm_runs_without_a_grant) {
         lun.target.grant_enforce = false;
     }
     EXPECT_TRUE(check_ready_for_grants(env, topology, live));
+}
+
+/// The target starts when its failure is cleared while the reset is permitted.
+testing::OperationCase reservation_reset(const std::string& reason) {
+    const auto fake = GrantCluster().fake;
+    site::ResourceState& target = fake->cluster.state.resources["target_red"];
+    target.running.clear();
+    target.failures = {{"rz1-a", "start", reason}};
+    const auto permitted = std::make_shared<bool>(false);
+    fake->nodes.on_program = [&target, permitted](const std::string&, const deploy::Program& run) {
+        if (run.argv.back().ends_with(":red.reset-reservations")) {
+            *permitted = run.argv.front() == "touch";
+        } else if (run.argv.front() == "crm_resource" && *permitted) {
+            target.running = {{"rz1-a"}};
+        }
+        return process::Output();
+    };
+    return {fake, make_operation("reservation reset", ResetReservationsRequest{"red"}),
+            [&target] { return std::to_string(target.running.size()); }};
+}
+
+TEST(ReservationReset, keeps_the_operation_contract) {
+    testing::expect_operation_contract([] { return reservation_reset("damaged reservations: x"); });
+}
+
+TEST(ReservationReset, is_refused_after_other_failures) {
+    const auto fake = reservation_reset("portal is missing").fake;
+    const auto refused = plan(fake->env, ResetReservationsRequest{"red"});
+    ASSERT_FALSE(refused);
+    EXPECT_THAT(refused.error().message, HasSubstr("has not reported damaged"));
 }
 
 TEST(GrantFindings, name_what_is_missing) {
