@@ -14,8 +14,22 @@ export const addLun = ({ sites }) => ({
         { label: "Name", required: true },
         { label: "Home site", option: "--home", choices: choicesOf(sites) },
         SIZE,
-        { label: "IP address", option: "--ip", help: "Of the iSCSI target, in the storage network" },
+        { label: "IP address", option: "--ip", help: "The floating address of the iSCSI target; empty for multipath" },
         { label: "Second IP address", option: "--second-ip", help: "In a second storage network", advanced: true },
+        { label: "Portals in fabric 1", option: "--portals", advanced: true,
+            help: "For multipath: NODE=IP,NODE=IP. Default: those of an existing multipath LUN" },
+        { label: "Portals in fabric 2", option: "--portals", advanced: true },
+    ],
+});
+
+/** @param {Status} status @returns {Change} */
+export const addDatastore = ({ sites }) => ({
+    verb: "Add datastore", title: "Add datastore", args: ["lun", "add", "--datastore"],
+    fields: [
+        { label: "Name", required: true },
+        { label: "Home site", option: "--home", choices: choicesOf(sites) },
+        SIZE,
+        { label: "IP address", option: "--ip", required: true, help: "The floating address of the NFS server" },
     ],
 });
 

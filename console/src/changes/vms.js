@@ -21,6 +21,9 @@ export function createVm({ sites, node }) {
             { label: "Guest OS", option: "--osinfo", help: "Such as debian11 or win2k22", advanced: true },
             { label: "Firmware", option: "--firmware", advanced: true,
                 choices: [["", "Default"], ["bios", "BIOS"], ["uefi", "UEFI"], ["uefi-secure", "UEFI with Secure Boot"]] },
+            { label: "Add a TPM 2.0 (requires UEFI)", option: "--tpm", flag: true, advanced: true },
+            { label: "Storage", option: "--lun", advanced: true,
+                help: "A datastore, or LUN/VOLUME. Default: a new volume in the home site" },
             { label: "SSH public key", option: "--ssh-key", help: `For cloud-init. ${help}`, advanced: true },
         ],
     };

@@ -9,9 +9,12 @@ interface Host {
 
 interface Replica { node: string; state: string; running: boolean; pool_used_percent?: number }
 
+interface StoragePath { host: string; node: string; ip: string; fabric: number; state: string }
+
 interface Lun {
     name: string; home: string; site: string; place: string; promoted_on: string; copies: Replica[];
     size_mib: number | null; converged: boolean; resync_percent?: number; behind_kib?: number;
+    paths?: StoragePath[]; datastore: boolean; datastore_used_percent?: number;
     disabled: boolean; trouble: string; degraded: string; outage: string;
 }
 
@@ -56,7 +59,10 @@ interface LoadCounters {
 
 interface Snapshot { of: string; name: string; taken: number; volume: string; node: string; state: string }
 interface Backup { backup: number; taken: number; consistency: string; disks: { name: string; bytes: number }[] }
-interface Volume { name: string; lun: string; size_mib: number | null; allocated_mib?: number | null; vms: string[]; role: string }
+interface Volume {
+    name: string; lun: string; size_mib: number | null; allocated_mib?: number | null;
+    vms: string[]; clients?: string[]; role: string;
+}
 interface Pool { name: string; pool: string; pool_size_mib?: number; pool_free_mib?: number; pool_error?: string }
 interface HistoryEvent { time_ms: number; node: string; kind: string; text: string; user: string; result: string; error: string }
 

@@ -3,7 +3,7 @@ import { href } from "../data/shell.js";
 import { Icon } from "../ui/icon.jsx";
 import { State, Usage } from "../ui/indicators.jsx";
 import { Truncated } from "../ui/layout.jsx";
-import { linkLook, witnessLook } from "../ui/states.js";
+import { fabricLook, linkLook, witnessLook } from "../ui/states.js";
 import { Mirror } from "./mirror.jsx";
 import { FAILS, pictureOf } from "./picture.js";
 
@@ -56,6 +56,20 @@ function HostBox({ picture: { host, look, usedMib, chips }, failures }) {
     );
 }
 
+/** @param {{luns: Lun[], failures: string[]}} props */
+function Fabrics({ luns, failures }) {
+    const paths = luns.flatMap(lun => (lun.disabled ? [] : lun.paths ?? []));
+    return [...new Set(paths.map(path => path.fabric))].map(fabric => {
+        const failure = `fabric:${fabric}`;
+        return (
+            <div key={fabric} role="group" aria-label={`Fabric ${fabric}`}>
+                <FailureToggle icon="link" name={`Fabric ${fabric}`} failure={failure} failures={failures} />
+                <State {...(failures.includes(failure) ? FAILS : fabricLook(paths.filter(path => path.fabric === fabric)))} />
+            </div>
+        );
+    });
+}
+
 /** @param {{status: Status, failures?: string[], prediction?: Prediction}} props */
 export function SiteMap({ status, failures = [], prediction }) {
     const { hosts, unplaced, mirrors } = pictureOf(status, prediction);
@@ -91,6 +105,7 @@ export function SiteMap({ status, failures = [], prediction }) {
                         <span className={`arrow ${partitioned || linkLook(status).tone === "bad" ? "broken" : ""}`} />
                         <State {...(partitioned ? FAILS : linkLook(status))} />
                     </div>
+                    <Fabrics luns={status.luns} failures={failures} />
                 </div>
                 <div className="stack">{others}</div>
             </div>

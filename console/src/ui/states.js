@@ -33,6 +33,7 @@ export const lossLook = lookup({
     "does not fit": ["bad", "VMs do not fit"],
 });
 export const snapshotLook = lookup({ good: ["good"], overflowed: ["bad"], unfinished: ["warning"] });
+export const pathLook = lookup({ active: ["good"], standby: ["off"], down: ["bad"] });
 
 const vmStateLook = lookup({
     running: ["good"], stopped: ["off"], starting: ["busy"], stopping: ["busy"], migrating: ["busy"],
@@ -70,7 +71,17 @@ export function lunLook(lun) {
     if (lun.resync_percent != null) return { tone: "busy", label: `Resyncing, ${Math.floor(lun.resync_percent)}%` };
     if (lun.trouble) return { tone: "warning", label: capitalize(lun.trouble) };
     if (!isInSync(lun) || lun.degraded) return { tone: "warning", label: "Degraded" };
+    if (lun.paths?.some(path => path.state === "down")) return { tone: "warning", label: "Paths down" };
     return { tone: "good", label: lun.behind_kib ? `${size(lun.behind_kib / 1024)} behind` : "In sync" };
+}
+
+/** A node reaches its own portals without the fabric. @param {StoragePath[]} paths of one fabric @returns {Look} */
+export function fabricLook(paths) {
+    const known = paths.filter(path => path.host !== path.node && path.state !== "unknown");
+    const down = known.filter(path => path.state === "down");
+    if (known.length === 0) return { tone: "unknown", label: "Unknown" };
+    if (down.length === known.length) return { tone: "bad", label: "Down" };
+    return down.length > 0 ? { tone: "warning", label: "Degraded" } : { tone: "good", label: "Connected" };
 }
 
 /** From Corosync's links between this host and the hosts of the other site. @param {Status} status @returns {Look} */

@@ -1,4 +1,4 @@
-import { addLun, addVolume, growVolume, removeVolume } from "../changes/storage.js";
+import { addDatastore, addLun, addVolume, growVolume, removeVolume } from "../changes/storage.js";
 import { useQuery } from "../data/query.js";
 import { useSession } from "../data/session.js";
 import { href } from "../data/shell.js";
@@ -8,18 +8,30 @@ import { NeedsAdmin, QueryState, State, Usage } from "../ui/indicators.jsx";
 import { Card } from "../ui/layout.jsx";
 import { lunLook } from "../ui/states.js";
 import { Table } from "../ui/table.jsx";
+import { Paths } from "./paths.jsx";
 
 /** @import { Column } from "../ui/table.jsx" */
 /** @typedef {import("../data/query.js").Answer<{volumes: Volume[]}>} Listing */
 
 /** @type {Record<string, string>} */
-const ROLES = { data: "Unused", grants: "Volume grants", external: "External initiators" };
+const ROLES = { data: "Unused", grants: "Volume grants", external: "External initiators", datastore: "Image files" };
+
+/** @param {Lun} lun */
+function accessOf({ datastore, datastore_used_percent: used, converged, paths }) {
+    if (datastore) return `NFS datastore${used == null ? "" : `, ${used}% full`}`;
+    if (converged) return "Local DRBD device";
+    return paths ? "iSCSI multipath" : "iSCSI";
+}
+
+/** @param {Volume} volume */
+const otherUse = ({ clients, role }) => clients?.join(", ") || ROLES[role];
 
 /** @type {Column<Lun>[]} */
 const LUN_COLUMNS = [
     { title: "Name", value: lun => lun.name },
     { title: "State", value: lun => lunLook(lun).label,
         cell: lun => <><State {...lunLook(lun)} /> <small>{lun.outage || lun.degraded}</small></> },
+    { title: "Access", value: accessOf },
     { title: "Home site", value: lun => lun.home },
     { title: "Primary", value: lun => lun.promoted_on },
     { title: "Replicas", value: lun => lun.copies.map(replica => replica.node).join(", ") },
@@ -44,10 +56,10 @@ const POOL_COLUMNS = [
 /** @type {Column<Volume>[]} */
 const VOLUME_COLUMNS = [
     { title: "Name", value: volume => volume.name },
-    { title: "Used by", value: volume => volume.vms.join(" ") || ROLES[volume.role],
-        cell: ({ vms, role }) => (vms.length > 0
-            ? <span className="row">{vms.map(vm => <a key={vm} href={href(["vms", vm])}>{vm}</a>)}</span>
-            : <small>{ROLES[role]}</small>) },
+    { title: "Used by", value: volume => volume.vms.join(" ") || otherUse(volume),
+        cell: volume => (volume.vms.length > 0
+            ? <span className="row">{volume.vms.map(vm => <a key={vm} href={href(["vms", vm])}>{vm}</a>)}</span>
+            : <small>{otherUse(volume)}</small>) },
     { title: "Size", value: volume => volume.size_mib, cell: volume => size(volume.size_mib) },
     { title: "Allocated", value: volume => volume.allocated_mib,
         // DRBD's metadata makes a full allocation larger than the volume.
@@ -69,10 +81,12 @@ export function Storage({ status }) {
     const volumes = usage.data?.volumes ?? listing.data?.volumes;
     return (
         <>
-            <Card title="LUNs" actions={<ChangeButton primary change={addLun(status)} />}>
+            <Card title="LUNs"
+                actions={<><ChangeButton change={addDatastore(status)} /><ChangeButton primary change={addLun(status)} /></>}>
                 <Table noun="LUNs" rows={status.luns} columns={LUN_COLUMNS} rowKey={lun => lun.name}
-                    actions={lun => <ChangeButton change={addVolume(lun)} />} />
+                    actions={lun => !lun.datastore && <ChangeButton change={addVolume(lun)} />} />
             </Card>
+            {status.luns.map(({ name, paths }) => paths && <Paths key={name} name={name} paths={paths} />)}
             <Card title="Pools">
                 {admin ? <QueryState answer={nodes} what="the pools" /> : <NeedsAdmin what="the pools" />}
                 {pools && <Table noun="pools" rows={pools} columns={POOL_COLUMNS} />}
@@ -84,7 +98,8 @@ export function Storage({ status }) {
                     <Table noun="volumes" rows={volumes} columns={VOLUME_COLUMNS} rowKey={volume => volume.name} search=""
                         actions={volume => volume.role !== "grants" && (
                             <>
-                                {volume.vms.length === 0 && <ChangeButton change={removeVolume(volume)} />}
+                                {volume.vms.length === 0 && !volume.clients?.length &&
+                                    <ChangeButton change={removeVolume(volume)} />}
                                 <ChangeButton change={growVolume(volume.name, volume.size_mib)} />
                             </>
                         )} />}

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { after, before, describe, it } from "node:test";
 
 import { Console, launch } from "./browser.js";
-import { createCluster, inject, inRoot, restore, settle, startGuest } from "./cluster.js";
+import { createCluster, inject, inRoot, reportPaths, restore, settle, startGuest } from "./cluster.js";
 import { expectLines, typeOnScreen, typeOnSerial } from "./guest.js";
 
 const VIEWS = { Overview: "No problems", "What if": "Select sites", VMs: "red/db", Storage: "red/db", Hosts: "Site rz2",
@@ -47,6 +47,22 @@ test("a lost host, the recovery and a lost quorum appear without a reload", asyn
     inRoot(`sed -i 's/have-quorum="1"/have-quorum="0"/' cib.xml`);
     await ui.sees("rz1-a has no quorum");
     await ui.sees("no contact with rz1-b");
+});
+
+test("a fabric's failure can be simulated, and a real one is shown with its paths", async () => {
+    await ui.sees("Connected", ui.labelled("Fabric 2"));
+    await ui.button("Fabric 2").click();
+    await ui.sees("no VM would be interrupted");
+    await ui.sees("Active paths to blue: 10.77.3.21 (fabric 1).");
+    await ui.open("Overview");
+    reportPaths("down");
+    await ui.sees("[fabric-lost]", ui.labelled("Findings"));
+    await ui.sees("Down", ui.labelled("Fabric 2"));
+    await ui.screenshot("fabric");
+    await ui.open("Storage");
+    await ui.sees("Paths down", ui.row("blue"));
+    assert.deepEqual(await ui.row("rz2-b").locator(".state").allInnerTexts(), ["Standby", "Down", "Active", "Down"]);
+    await ui.screenshot("paths");
 });
 
 test("data are marked as stale when the cluster is unreachable or the command hangs", async () => {

@@ -38,8 +38,15 @@ function topology() {
     Object.assign(example.vms.db, { host: "rz1-a", config: "/files/db.xml" });
     example.vms.erp.host = "rz1-b";
     example.nodes["rz1-a"].pool = example.nodes["rz2-a"].pool = "vg0";
+    delete example.luns.blue.address;
+    example.luns.blue.target.portals = [3, 4].map(net => ({ "rz1-a": `10.77.${net}.11`, "rz2-a": `10.77.${net}.21` }));
     return example;
 }
+
+/** Reports the paths to the LUN "blue" from every host; those in the second fabric have `state`. */
+export const reportPaths = state => inRoot(`cp cib.xml next.xml
+    for node in rz{1,2}-{a,b}; do CIB_file=next.xml crm_attribute -N $node -l reboot -n twinsite-paths-blue -v "$1"; done
+    mv next.xml cib.xml`, [`10.77.3.11=up 10.77.3.21=up 10.77.4.11=${state} 10.77.4.21=${state}`]);
 
 export function createCluster() {
     inRoot("cat >db.xml", [], `<domain type="qemu">
@@ -54,6 +61,7 @@ export function createCluster() {
         twinsite apply --yes`, [nodes], JSON.stringify(topology()));
     settle("--quorum=true", ...Object.keys(topology().nodes).map(name => `--node-up=${name}`));
     settle();
+    reportPaths("up");
     inRoot(`for node in rz1-a rz2-a; do for lun in red blue; do
             crm_attribute -N $node -l reboot -n master-mirror_$lun -v 10000
         done; done

@@ -10,7 +10,7 @@ import * as protection from "../../../console/src/changes/protection.js";
 import * as storage from "../../../console/src/changes/storage.js";
 import * as vms from "../../../console/src/changes/vms.js";
 import { commandLine, size } from "../../../console/src/ui/format.js";
-import { hostLook, linkLook, lunLook, witnessLook } from "../../../console/src/ui/states.js";
+import { fabricLook, hostLook, linkLook, lunLook, witnessLook } from "../../../console/src/ui/states.js";
 import { ratesBetween } from "../../../console/src/vm/rates.js";
 
 const nodes = ["rz1", "rz2", "rz2"].map((site, id) => ({ name: `host${id}`, id, site, roles: ["compute"] }));
@@ -28,6 +28,7 @@ function allChanges() {
         protection.takeSnapshot(vm), protection.rollBack(vm, snapshot), protection.deleteSnapshot(snapshot),
         protection.backUp(vm, "/nonexistent"), protection.restore(vm, "/nonexistent", { backup: 1, disks: [{ name: "red/db" }] }),
         storage.addLun(status), storage.addVolume({ name: "red" }), storage.growVolume("red/db", 1),
+        storage.addDatastore(status),
         storage.removeVolume({ name: "red/db", lun: "red" }), storage.removeVolume({ name: "red", lun: "red" }),
     ];
 }
@@ -56,6 +57,14 @@ test("the link is judged by the hosts that can be reached", () => {
     assert.equal(label(true, false, true, false), "Degraded");
     assert.equal(label(false, false, false, false), "No contact");
     assert.equal(label(), "Unknown");
+});
+
+test("a fabric is judged by the paths that cross it", () => {
+    const label = (...states) => fabricLook(states.map((state, index) => ({ host: `host${index}`, node: "host0", state }))).label;
+    assert.equal(label("active", "standby", "unknown"), "Connected");
+    assert.equal(label("active", "active", "down"), "Degraded");
+    assert.equal(label("active", "down", "unknown"), "Down");
+    assert.equal(label("active", "unknown"), "Unknown");
 });
 
 test("the arbiter's vote is not mistaken for the witness's", () => {
