@@ -72,7 +72,9 @@ std::string called(const std::string& id) {
     for (const std::string& name :
          {named("VM", site::vm_id), named("the mirror of LUN", site::mirror_id),
           named("the address of LUN", site::address_id),
-          named("the target of LUN", site::target_id)}) {
+          named("the target of LUN", site::target_id),
+          named("the standby target of LUN", site::portals_id),
+          named("the initiator of LUN", site::initiator_id)}) {
         if (!name.empty()) {
             return name;
         }

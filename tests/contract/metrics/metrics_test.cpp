@@ -53,6 +53,7 @@ std::string every_metric() {
     state.resources["mirror_red"] = {
         .id = "mirror_red", .running = {{"rz1-a", true}}, .pending = ""};
     site::SiteMap map = site::map_sites(topology, state);
+    map.luns.front().paths = {{"rz1-b", {"rz1-a", "192.0.2.1", 0}, site::PathState::active}};
     map.vms.front().backed_up = 1790000000;
     map.quorum = site::Quorum{
         .quorate = true, .own_id = 1, .links = {{2, 0, true}}, .voters = {{1, true, true}}};

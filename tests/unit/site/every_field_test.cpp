@@ -283,7 +283,8 @@ protected:
             if (name == "tiebreaker" || name == "paths") { // need DRBD 9: drbd_9_test.cpp
                 continue;
             }
-            if (name == "grant_volume" || name == "external_volumes") { // tried with named volumes
+            if (name == "grant_volume" || name == "external_volumes" || name == "clients" ||
+                name == "reservation_volumes" || name == "portals") { // tried with named volumes
                 continue;
             }
             try_field(at, name, property);
@@ -344,6 +345,22 @@ TEST_F(EveryField, that_is_taken_out_of_the_file_is_taken_out_of_the_cluster) {
     blue["target"].update(R"({"grant_volume": "log", "initiators": ["iqn.2020-01.x:y"]})"_json);
     try_field(target, "grant_enforce", {{"type", "boolean"}});
     try_field(target, "external_volumes", R"({"enum": [["data"]]})"_json);
+    try_field(target, "grant_port", R"({"enum": [3300]})"_json);
+    try_field(target, "reservation_volumes", R"({"enum": [["data"]]})"_json);
+    blue["volumes"]["raw"] = R"({"number": 4, "device": "/dev/drbd4",
+        "nodes": {"rz1-a": "/dev/vg0/raw", "rz2-a": "/dev/vg0/raw"}})"_json;
+    example["vms"]["blau"]["luns"][0] = example["vms"]["cyan"]["luns"][0] = "blue/data";
+    try_field(target, "clients", R"({"enum": [[{"initiator": "iqn.2020-01.x:server",
+        "volumes": ["raw"], "chap_user": "server", "chap_secret_file": "/etc/chap"}]]})"_json);
+    const Topology floating = read(example).value();
+    blue.erase("address");
+    blue["target"]["portals"] = R"([{"rz1-a": "192.0.2.1", "rz2-a": "198.51.100.1"},
+        {"rz1-a": "2001:db8:1::1", "rz2-a": "2001:db8:2::1"}])"_json;
+    const Topology multipath = read(example).value();
+    expect_no_trace(multipath, floating);
+    expect_no_trace(floating, multipath);
+    expect_written(multipath);
+    expect_imported(multipath);
 
     // The example's first node holds mirrors, which a remote one cannot.
     const Topology with_remote_nodes =
