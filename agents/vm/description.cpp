@@ -183,7 +183,8 @@ void stop_parameters(ParameterTable& table, Settings& settings) {
          .longdesc =
              "Comma-separated list of shutdown methods: agent (qemu guest agent), acpi (power "
              "button), initctl and signal (containers), paravirt (Xen). They are tried in order "
-             "and share the available time. Methods that the guest does not support are skipped.",
+             "and share the available time. Methods that the guest does not support are skipped. "
+             "If no request can be delivered, the hypervisor's default method is used.",
          .default_value = "agent,acpi",
          .reloadable = true});
     table.add(settings.shutdown_reserve,

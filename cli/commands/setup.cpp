@@ -96,6 +96,9 @@ Status prompt_for_missing(deploy::InitRequest& request) {
     const site::Topology hosts = TRY(deploy::requested_hosts(request));
     TRY(prompt_fence_devices(request, hosts));
     TRY(prompt_credentials(request));
+    if (!request.portal_networks.empty()) {
+        return {};
+    }
     for (const std::string& site : hosts.sites) {
         TRY(prompt_assignment(request.lun_ips, site,
                               "Unused IP address in the storage network for the LUN of " + site));
