@@ -8,7 +8,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <optional>
 
 namespace twinsite::grant {
 
@@ -221,24 +220,24 @@ Verdict verdict_on(const Holding& holding, const Reply& listed) {
     return worst;
 }
 
+Result<Verdict> worse_of(const Result<Verdict>& a, const Result<Verdict>& b) {
+    const auto rank = [](const Result<Verdict>& each) {
+        return std::pair(each ? each->standing : Standing::unregistered, !each);
+    };
+    return rank(b) > rank(a) ? b : a;
+}
+
 Result<Verdict> check_domain(Client& client, std::string_view live_xml, const Targets& targets,
                              Clock& clock, const Deadline& deadline) {
     const auto holdings = TRY(holdings_of(live_xml, targets));
-    Verdict worst;
-    std::optional<Error> unknown;
+    Result<Verdict> worst;
     auto remaining = std::ssize(holdings);
     for (const Holding& holding : holdings) {
         const auto listed =
             client.ask(holding.endpoint, {Verb::list, holding.grants.front().owner, holding.grants},
                        deadline.within(clock, deadline.left(clock) / remaining--));
-        if (!listed) {
-            unknown = listed.error();
-        } else if (Verdict each = verdict_on(holding, *listed); each.standing > worst.standing) {
-            worst = std::move(each);
-        }
-    }
-    if (unknown && worst.standing < Standing::missing) {
-        return fail(*unknown);
+        worst = worse_of(
+            worst, listed.map([&](const Reply& reply) { return verdict_on(holding, reply); }));
     }
     return worst;
 }

@@ -51,6 +51,9 @@ struct Verdict {
 /// Compares HOLDING with the reply to a list request; pure.
 Verdict verdict_on(const Holding& holding, const Reply& listed);
 
+/// An error means unknown, which only a lost grant outweighs.
+Result<Verdict> worse_of(const Result<Verdict>& a, const Result<Verdict>& b);
+
 /// The worst standing among the disks of a running domain; one request per target, no disk I/O.
 /// An error means unknown. A revocation is reported even if another target does not answer.
 Result<Verdict> check_domain(Client& client, std::string_view live_xml, const Targets& targets,
