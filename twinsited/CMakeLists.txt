@@ -15,3 +15,4 @@ twinsite_program(twinsited OUTPUT twinsited DESTINATION ${CMAKE_INSTALL_SBINDIR}
 twinsite_program(libvirt_hook OUTPUT twinsite-libvirt-hook DESTINATION ${CMAKE_INSTALL_SBINDIR} SOURCES libvirt_hook.cpp
                  LINK twinsite_guard twinsite_log)
 install(PROGRAMS ${PROJECT_SOURCE_DIR}/share/libvirt/twinsite DESTINATION ${CMAKE_INSTALL_FULL_SYSCONFDIR}/libvirt/hooks/qemu.d)
+install(PROGRAMS ${PROJECT_SOURCE_DIR}/share/libvirt/twinsite DESTINATION ${CMAKE_INSTALL_FULL_SYSCONFDIR}/libvirt/hooks/libxl.d)

@@ -6,6 +6,7 @@
 
 #include <twinsite/guard/permit.hpp>
 #include <twinsite/hypervisor/libvirt.hpp>
+#include <twinsite/hypervisor/xen_domains.hpp>
 
 #include <cstdio>
 #include <cstdlib>
@@ -20,7 +21,7 @@ class Assembly {
 public:
     Assembly(const ocf::Request& request, vm::Settings settings)
         : libvirt_(settings.hypervisor, clock_)
-        , processes_(hypervisor::guest_processes_for(settings.hypervisor))
+        , processes_(guests_of(request, settings))
         , storage_(clock_)
         , agent_(request, std::move(settings),
                  {.hypervisor = libvirt_,
@@ -41,11 +42,21 @@ private:
         return folder == request.environment.end() ? "/run/twinsite" : folder->second;
     }
 
+    std::unique_ptr<hypervisor::GuestProcesses> guests_of(const ocf::Request& request,
+                                                          const vm::Settings& settings) {
+        if (!hypervisor::is_local_xen(settings.hypervisor)) {
+            return hypervisor::guest_processes_for(settings.hypervisor);
+        }
+        return std::make_unique<hypervisor::XenDomains>(
+            commands_, clock_, request.deadline,
+            [config = settings.config] { return vm::read_definition(config); });
+    }
+
     SystemClock clock_;
+    process::SystemCommandRunner commands_;
     hypervisor::Libvirt libvirt_;
     std::unique_ptr<hypervisor::GuestProcesses> processes_;
     hypervisor::SystemStorageProbe storage_;
-    process::SystemCommandRunner commands_;
     vm::VmAgent agent_;
 };
 

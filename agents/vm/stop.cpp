@@ -24,6 +24,9 @@ constexpr Milliseconds first_look_after_force{20};
 constexpr Milliseconds call_timeout{5000};
 
 std::string what_holds(const Observation& seen) {
+    if (seen.guest_process.is_xen_domain()) {
+        return fmt::format("Xen domain {} cannot be destroyed", seen.guest_process.xen_id);
+    }
     if (seen.process == Answer::present) {
         return fmt::format("guest process {} is in state {} and cannot be killed",
                            seen.guest_process.pid, seen.guest_process.state);
@@ -56,9 +59,11 @@ bool has_driver(const Context& context) {
 /// Whether the request was delivered.
 bool ask(const Context& context, const DomainIdentity& identity, hypervisor::ShutdownMode mode,
          StopProgress& progress, const Deadline& deadline) {
-    const auto asked = context.hypervisor.request_shutdown(identity, mode, deadline);
+    const auto asked =
+        mode == hypervisor::ShutdownMode::automatic && context.processes.ask_to_shut_down(identity)
+            ? Status()
+            : context.hypervisor.request_shutdown(identity, mode, deadline);
     progress.asked |= asked.has_value();
-    progress.modes_not_offered += !asked && asked.error().kind == ErrorKind::conflict ? 1 : 0;
     log::info("domain {} {} to shut down by {}{}", identity.name,
               asked ? "was asked" : "could not be asked", hypervisor::to_string(mode),
               asked ? "" : ": " + asked.error().message);
@@ -84,7 +89,8 @@ Status force(const Context& context, StopStep step, const DomainIdentity& identi
     case StopStep::terminate_process:
         return told(context.processes.signal(identity, KillMode::terminate), "SIGTERM");
     default:
-        return told(context.processes.signal(identity, KillMode::kill), "SIGKILL");
+        return told(context.processes.signal(identity, KillMode::kill),
+                    context.settings.hypervisor.starts_with("xen") ? "xl destroy" : "SIGKILL");
     }
 }
 

@@ -46,6 +46,14 @@ bool migration_is_announced(const std::string& resource, process::CommandRunner&
     return targets && !targets->empty();
 }
 
+/// Xen reboots a guest by creating its domain again. The agent's record of the guest exists from
+/// its start on this host until its stop or migration.
+bool is_xen_reboot(const Domain& domain, const std::string& resource,
+                   const std::filesystem::path& directory) {
+    return domain.definition.type == "xen" &&
+           read_file(directory / ("vm-" + join(split(resource, "/"), "_") + ".domain"));
+}
+
 std::string refusal_text(HookOperation operation, const Domain& domain,
                          const std::string& resource) {
     const std::string advice =
@@ -69,14 +77,17 @@ Result<std::optional<std::string>> hook_refusal(HookOperation operation, const D
                                                 const std::filesystem::path& directory) {
     const ArrivalTicket ticket(directory, domain, clock);
     const bool arrives = operation == HookOperation::migrate;
+    const auto may_start = [&](const std::string& resource) {
+        return StartPermit::is_held(resource, directory) ||
+               is_xen_reboot(domain, resource, directory);
+    };
     // The agent's usual requests are recognized without asking Pacemaker.
     const bool requested =
-        arrives ? domain.in_migration
-                : ticket.redeem() || StartPermit::is_held(domain.marked_for, directory);
+        arrives ? domain.in_migration : ticket.redeem() || may_start(domain.marked_for);
     if (!requested) {
         const auto vm = TRY(ManagedVms(ManagedVms::Scope::guarded, runner, clock).find(domain));
         if (vm && !(arrives ? migration_is_announced(vm->resource, runner, clock)
-                            : StartPermit::is_held(vm->resource, directory))) {
+                            : may_start(vm->resource))) {
             return refusal_text(operation, domain, vm->resource);
         }
     }
