@@ -7,7 +7,7 @@ twinsite_library(
           kernel_events.cpp mailbox.cpp manual_moves.cpp metrics.cpp metrics_server.cpp options.cpp sensors.cpp smart.cpp watch.cpp
           watchlist.cpp
   LINK twinsite_alerts twinsite_attrd twinsite_config twinsite_daemon twinsite_executor twinsite_grant twinsite_guard
-       twinsite_hypervisor twinsite_log twinsite_network twinsite_process twinsite_xml
+       twinsite_hypervisor twinsite_log twinsite_multipath twinsite_network twinsite_process twinsite_xml
   PRIVATE PkgConfig::libqb PkgConfig::microhttpd nlohmann_json::nlohmann_json)
 twinsite_program(twinsited OUTPUT twinsited DESTINATION ${CMAKE_INSTALL_SBINDIR} SOURCES main.cpp LINK twinsite_daemon_service)
 

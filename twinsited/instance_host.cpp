@@ -5,6 +5,7 @@
 #include <twinsite/grant/domain.hpp>
 #include <twinsite/guard/permit.hpp>
 #include <twinsite/hypervisor/guest_process.hpp>
+#include <twinsite/multipath/domain.hpp>
 
 #include <fmt/format.h>
 #include <sys/syscall.h>
@@ -70,10 +71,16 @@ Result<grant::Standing> ask_for_standing(const Instance& instance, const guard::
     const std::string key_file = vm.parameter("grant_key_file");
     grant::NetworkClient client(clock, key_file.empty() ? grant::default_key_file : key_file);
     const auto targets = TRY(grant::parse_targets(vm.parameter("grant_targets")));
-    const auto verdict =
-        TRY(grant::check_domain(client, instance.domain.definition.xml, targets, clock,
-                                Deadline::after(clock, grant_query_timeout)));
-    return verdict.standing;
+    const hypervisor::Definition& domain = instance.domain.definition;
+    process::SystemCommandRunner runner;
+    const multipath::Host host{runner, clock};
+    const auto of_host =
+        multipath::used_attachments(host, domain).and_then([&](const multipath::Attachments& all) {
+            return multipath::check_grants(host, all, Deadline::after(clock, grant_query_timeout));
+        });
+    const auto of_qemu = grant::check_domain(client, domain.xml, targets, clock,
+                                             Deadline::after(clock, grant_query_timeout));
+    return TRY(grant::worse_of(of_host, of_qemu)).standing;
 }
 
 /// SIGKILL, because qemu would wait forever to flush the disks that it has lost.

@@ -3,13 +3,14 @@ twinsite_library(vm_description SOURCES description.cpp LINK twinsite_ocf)
 twinsite_library(
   vm_agent
   SOURCES around_start.cpp checks.cpp context.cpp evidence.cpp grace_periods.cpp
-          grants.cpp handover.cpp identification.cpp judge.cpp migrate.cpp migration_file.cpp newest_data.cpp
+          grants.cpp handover.cpp host_disks.cpp identification.cpp judge.cpp migrate.cpp migration_file.cpp newest_data.cpp
           own_attributes.cpp resource_identity.cpp restart_policy.cpp saving.cpp settings.cpp start.cpp stop.cpp
           stop_ladder.cpp storage_watch.cpp vm_agent.cpp
-  LINK twinsite_vm_description twinsite_grant twinsite_hypervisor twinsite_log twinsite_process twinsite_xml)
+  LINK twinsite_vm_description twinsite_datastore twinsite_grant twinsite_hypervisor twinsite_log twinsite_multipath
+       twinsite_process twinsite_xml)
 twinsite_program(vm_agent_proper OUTPUT vm-agent DESTINATION ${CMAKE_INSTALL_LIBEXECDIR}/twinsite SOURCES main.cpp
                  LINK twinsite_arbiter twinsite_vm_agent twinsite_guard)
 twinsite_program(agent_vm OUTPUT vm DESTINATION ${TWINSITE_AGENT_DIR} SOURCES front.cpp
-                 LINK twinsite_process twinsite_vm_description)
+                 LINK twinsite_probe twinsite_process twinsite_vm_description)
 target_compile_definitions(agent_vm PRIVATE TWINSITE_VM_AGENT="${CMAKE_INSTALL_FULL_LIBEXECDIR}/twinsite/vm-agent")
 add_dependencies(agent_vm vm_agent_proper)

@@ -19,6 +19,10 @@
 #include <string>
 #include <vector>
 
+namespace twinsite::multipath {
+struct Host;
+}
+
 namespace twinsite::vm {
 
 using hypervisor::Definition;
@@ -38,6 +42,7 @@ struct Adapters {
     std::filesystem::path network_folder = "/sys/class/net";
     grant::Client* grants = nullptr; ///< null: the network
     std::filesystem::path domain_log_directory = "/var/log/libvirt/qemu";
+    const multipath::Host* multipath = nullptr; ///< null: this host has no multipath LUNs
 };
 
 /// The adapters, what was asked for, and the notes that this host keeps of the resource.

@@ -1,7 +1,9 @@
 #include "agents/vm/evidence.hpp"
 
+#include "agents/vm/host_disks.hpp"
 #include "agents/vm/saving.hpp"
 #include "agents/vm/storage_watch.hpp"
+#include "agents/vm/watched_paths.hpp"
 #include "ocf/node_daemon.hpp"
 
 #include <twinsite/base/bounded.hpp>
@@ -43,7 +45,8 @@ bool Evidence::leaves_nothing_to_do(const Definition& definition, const Observat
     }
     // A monitor succeeds also when it did not learn which disks the guest has.
     const auto running = running_definition(context_, definition.identity, briefly(context_));
-    return running && hypervisor::disk_drift(definition, *running).empty();
+    return running && hypervisor::disk_drift(definition, *running).empty() &&
+           WatchedPaths(context_.request.environment).write(host_disk_paths(*running));
 }
 
 ocf::Outcome Evidence::added_to(ocf::Outcome outcome, const Definition* definition,

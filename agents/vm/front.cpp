@@ -2,6 +2,7 @@
 // a monitor costs, so this program loads none: it answers what twinsited can answer, and becomes
 // the agent proper (main.cpp) for all else.
 #include "agents/vm/settings.hpp"
+#include "agents/vm/watched_paths.hpp"
 #include "ocf/node_daemon.hpp"
 
 #include <twinsite/process/command.hpp>
@@ -17,7 +18,7 @@ int main(int argc, char** argv) {
         return ocf::run(vm::description(), argc, argv, {});
     }
     const ocf::Environment environment = ocf::process_environment();
-    if (ocf::daemon_vouches("vm", action, environment)) {
+    if (ocf::daemon_vouches("vm", action, environment) && vm::WatchedPaths(environment).respond()) {
         return static_cast<int>(ocf::ExitCode::success);
     }
     if (const auto failure = ocf::failure_to_report(action, environment)) {

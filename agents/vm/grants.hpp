@@ -1,4 +1,4 @@
-// The guest's volume grants. Without the parameter grant_targets, none of this has an effect.
+// The guest's volume grants. Network disks need the parameter grant_targets for them.
 #pragma once
 
 #include "agents/vm/context.hpp"

@@ -3,10 +3,12 @@
 #include "agents/vm/own_attributes.hpp"
 #include "agents/vm/settings.hpp"
 #include "agents/vm/vm_agent.hpp"
+#include "agents/vm/watched_paths.hpp"
 
 #include <twinsite/guard/permit.hpp>
 #include <twinsite/hypervisor/libvirt.hpp>
 #include <twinsite/hypervisor/xen_domains.hpp>
+#include <twinsite/multipath/host.hpp>
 
 #include <cstdio>
 #include <cstdlib>
@@ -32,16 +34,12 @@ public:
                   .storage = storage_,
                   .commands = commands_,
                   .clock = clock_,
-                  .note_folder = note_folder(request)}) {}
+                  .note_folder = vm::note_directory(request.environment),
+                  .multipath = &multipath_}) {}
 
     vm::VmAgent& agent() { return agent_; }
 
 private:
-    static std::filesystem::path note_folder(const ocf::Request& request) {
-        const auto folder = request.environment.find("HA_RSCTMP");
-        return folder == request.environment.end() ? "/run/twinsite" : folder->second;
-    }
-
     std::unique_ptr<hypervisor::GuestProcesses> guests_of(const ocf::Request& request,
                                                           const vm::Settings& settings) {
         if (!hypervisor::is_local_xen(settings.hypervisor)) {
@@ -57,6 +55,7 @@ private:
     hypervisor::Libvirt libvirt_;
     std::unique_ptr<hypervisor::GuestProcesses> processes_;
     hypervisor::SystemStorageProbe storage_;
+    multipath::Host multipath_{commands_, clock_};
     vm::VmAgent agent_;
 };
 

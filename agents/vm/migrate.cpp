@@ -1,6 +1,7 @@
 #include "agents/vm/around_start.hpp"
 #include "agents/vm/context.hpp"
 #include "agents/vm/handover.hpp"
+#include "agents/vm/host_disks.hpp"
 #include "agents/vm/identification.hpp"
 #include "agents/vm/saving.hpp"
 #include "agents/vm/storage_watch.hpp"
@@ -241,6 +242,7 @@ ocf::Outcome VmAgent::migrate_to() {
     }
     if (auto fits =
             check_target(context_, *definition, node, *daemon_uri, context_.request.deadline)
+                .and_then([&] { return share_volumes_with(context_, definition->identity, node); })
                 .and_then([&] { return announce_handover(context_, node); });
         !fits) {
         return ocf::Outcome::of(ocf::ExitCode::error,

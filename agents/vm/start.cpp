@@ -3,6 +3,7 @@
 #include "agents/vm/context.hpp"
 #include "agents/vm/grants.hpp"
 #include "agents/vm/handover.hpp"
+#include "agents/vm/host_disks.hpp"
 #include "agents/vm/identification.hpp"
 #include "agents/vm/saving.hpp"
 #include "agents/vm/storage_watch.hpp"
@@ -155,7 +156,9 @@ Status launch_when_free(const Context& context, const Definition& definition) {
     bool told = false;
     const Deadline deadline =
         waiting_limit(context).within(context.clock, context.settings.storage_wait);
-    poll_until(context.clock, deadline, launch_interval, [&] {
+    // On a datastore, every failover may have to wait for the failed host's locks to expire.
+    const Milliseconds interval = uses_datastore(definition) ? poll_interval : launch_interval;
+    poll_until(context.clock, deadline, interval, [&] {
         up = launch(context, definition);
         const bool again = !up && hypervisor::may_pass(up.error());
         if (again && !told) {
@@ -273,6 +276,9 @@ ocf::Outcome start_stopped(const Context& context, const Definition& definition)
             !active) {
             return ocf::Outcome::of(ocf::ExitCode::error, active.error().message);
         }
+    }
+    if (auto attached = attach_volumes(context, definition, waiting_limit(context)); !attached) {
+        return ocf::Outcome::of(attached.error());
     }
     warn_of_balloon(definition);
     remove_transient_overlays(definition);

@@ -2,6 +2,7 @@
 #include "agents/vm/context.hpp"
 #include "agents/vm/grants.hpp"
 #include "agents/vm/handover.hpp"
+#include "agents/vm/host_disks.hpp"
 #include "agents/vm/identification.hpp"
 #include "agents/vm/saving.hpp"
 #include "agents/vm/stop_ladder.hpp"
@@ -68,6 +69,11 @@ bool ask(const Context& context, const DomainIdentity& identity, hypervisor::Shu
               asked ? "was asked" : "could not be asked", hypervisor::to_string(mode),
               asked ? "" : ": " + asked.error().message);
     return asked.has_value();
+}
+
+bool is_forced(StopStep step) {
+    return step == StopStep::destroy_gently || step == StopStep::destroy_firmly ||
+           step == StopStep::terminate_process || step == StopStep::kill_process;
 }
 
 /// One of the harder ways.
@@ -174,11 +180,17 @@ ocf::Outcome end_domain(const Context& context, const DomainIdentity& identity,
                       deadline.left(context.clock));
     StopProgress progress;
     std::optional<DiskOutage> outage;
+    DiskRelease disks(context, identity, definition);
     for (;;) {
         const Observation seen = observe(context, identity, deadline);
+        disks.take(seen);
         progress.elapsed = std::chrono::duration_cast<Milliseconds>(context.clock.now() - began);
         const StopStep step = next_stop_step(schedule, progress, seen);
         if (step == StopStep::done) {
+            if (auto released = disks.finish(progress.asked && !progress.destroying_since);
+                !released) {
+                return ocf::Outcome::of(ocf::ExitCode::error, released.error().message);
+            }
             context.note.remove();
             context.migration.remove();
             context.health.forget();
@@ -194,6 +206,9 @@ ocf::Outcome end_domain(const Context& context, const DomainIdentity& identity,
                 log::warning("domain {} cannot shut down: {}", identity.name,
                              DiskOutage::sentence());
             }
+        }
+        if (is_forced(step)) {
+            disks.unblock(progress.killed);
         }
         take(context, step, identity, definition, schedule, progress,
              Deadline(began + schedule.end));

@@ -3,6 +3,7 @@
 #include "agents/vm/context.hpp"
 #include "agents/vm/grants.hpp"
 #include "agents/vm/handover.hpp"
+#include "agents/vm/host_disks.hpp"
 
 #include <twinsite/base/text.hpp>
 #include <twinsite/log/log.hpp>
@@ -119,13 +120,20 @@ std::string find_host_with_storage(const Context& context, const Definition& def
                                    const std::string& but, const Deadline& deadline) {
     // A third of the time is left for what follows.
     const Deadline end = deadline.within(context.clock, deadline.left(context.clock) * 2 / 3);
+    const auto candidates = hosts_with_failing_disks(context, definition, end);
+    if (candidates && hypervisor::iscsi_ports(definition).empty()) {
+        return candidates->empty() ? std::string() : *candidates->begin();
+    }
     // Only the live XML has the granted initiator names.
     const Definition tried_out =
         needs_grants(context, definition)
             ? running_definition(context, definition.identity, soon(context, end))
                   .value_or(definition)
             : definition;
-    const auto opens_on = [&](const std::string& node) {
+    const auto opens_on = [&](const std::string& node) -> Status {
+        if (candidates && !candidates->contains(node)) {
+            return fail(ErrorKind::unreachable, "it does not report access to the failing disks");
+        }
         return daemon_uri_for(context.settings, node).and_then([&](const std::string& uri) {
             return context.migrator.open_disks_on(uri, tried_out,
                                                   end.within(context.clock, host_timeout));
@@ -151,6 +159,31 @@ std::string find_host_with_storage(const Context& context, const Definition& def
     return !but.empty() && only_one && opens_on(but) ? but : std::string();
 }
 
+/// Only the daemon knows which of them the guest has.
+Status watch_host_disks(const Context& context, const Definition& definition,
+                        const Deadline& deadline) {
+    if (host_disk_paths(definition).empty()) {
+        return {};
+    }
+    const Definition running =
+        running_definition(context, definition.identity, soon(context, deadline))
+            .value_or(definition);
+    return read_host_disks(context, running, soon(context, deadline));
+}
+
+/// NFS fails all I/O under a lock that has expired, until the file is opened again. A second
+/// attempt rules out an error that was still on its way.
+bool has_lost_its_locks(const Context& context, const Definition& definition,
+                        const Deadline& deadline) {
+    if (!uses_datastore(definition) || !context.hypervisor.resume(definition.identity, deadline)) {
+        return false;
+    }
+    context.clock.pause(time_to_fail_again);
+    return judge(observe(context, definition.identity, deadline)).resumable &&
+           context.maintenance.full_disk(definition.identity, soon(context, deadline)) == "" &&
+           probe_disks(context, definition, deadline, disk_timeout);
+}
+
 constexpr Milliseconds interval{5000};
 constexpr Milliseconds timeout{2000};
 
@@ -164,11 +197,9 @@ Status probe_disks(const Context& context, const Definition& definition, const D
         }
         // The target would refuse the name in the file, so only its portal is probed.
         disk.authenticated |= needs_grant(context, disk);
-        auto answered = context.storage.probe(definition, disk,
-                                              deadline.within(context.clock, timeout_per_disk));
-        if (!answered) {
-            return answered;
-        }
+        const Deadline limit = deadline.within(context.clock, timeout_per_disk);
+        const auto unattached = probe_unattached(context, disk, with_media, limit);
+        TRY(unattached ? *unattached : context.storage.probe(definition, disk, limit));
     }
     return {};
 }
@@ -197,6 +228,9 @@ Judgement resume_if_disks_answer(const Context& context, const Definition& defin
         after.reason = fmt::format("paused because there is no space left for disk {}: free some "
                                    "space; the write will be retried",
                                    printable(full, 16));
+    } else if (after.resumable && has_lost_its_locks(context, definition, deadline)) {
+        return {Verdict::failed, "its I/O fails although the datastore responds (expired NFS "
+                                 "locks): restarting the guest"};
     }
     return after;
 }
@@ -210,8 +244,11 @@ Judgement watch_storage(const Context& context, const Definition& definition,
     StorageLoss loss{.since = context.clock.now()};
     const bool suspicious = paused || (judgement.verdict == Verdict::healthy &&
                                        is_storage_silent(context, definition, seen, loss));
-    const Status answered =
+    Status answered =
         suspicious ? probe_disks(context, definition, deadline, disk_timeout) : Status();
+    if (!suspicious && judgement.verdict == Verdict::healthy) {
+        answered = watch_host_disks(context, definition, deadline);
+    }
     if (answered && suspicious && !paused) {
         return watch_connection(context, noted, definition, seen, judgement, deadline);
     }
@@ -296,6 +333,9 @@ std::string DiskOutage::sentence() {
 
 /// A login alone may be slow on a busy target that serves the guest well.
 bool DiskOutage::are_away() const {
+    if (!read_host_disks(context_, running_, soon(context_, context_.request.deadline))) {
+        return true;
+    }
     if (!guest_) {
         return false;
     }

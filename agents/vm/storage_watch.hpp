@@ -30,10 +30,10 @@ bool is_given_up(const Context& context, const Definition& definition, const Dea
 // Pacemaker brings no LUN back before every action under way has ended, and neither a migration
 // nor a shutdown ends without the guest's disks: each would wait for the other until its timeout.
 
-/// Watches the iSCSI disks of a running guest during one long action.
+/// Watches the disks of a running guest during one long action.
 class DiskOutage {
 public:
-    /// SEEN has the guest's process; without one no outage is ever found.
+    /// SEEN has the guest's process; without one, qemu's own connections are not watched.
     DiskOutage(const Context& context, const Definition& definition, const Observation& seen);
 
     /// Whether the guest has heard nothing of its disks, and they have not answered this host, for

@@ -4,6 +4,7 @@
 #include "agents/vm/context.hpp"
 #include "agents/vm/evidence.hpp"
 #include "agents/vm/grants.hpp"
+#include "agents/vm/host_disks.hpp"
 #include "agents/vm/identification.hpp"
 #include "agents/vm/restart_policy.hpp"
 #include "agents/vm/saving.hpp"
@@ -84,6 +85,12 @@ ocf::Outcome VmAgent::monitor() {
     }
     if (!other && is_gone(seen)) {
         return ocf::Outcome::of(ocf::ExitCode::error, other.error().message);
+    }
+    // After a probe's "not running", Pacemaker starts the guest elsewhere without a stop here.
+    if (context_.request.probe && is_gone(seen) &&
+        has_outstanding_writes(context_, **identity, file)) {
+        return ocf::Outcome::of(ocf::ExitCode::error,
+                                "the guest has exited, but the kernel may still hold its writes");
     }
     if (other) {
         remember(context_, seen, context_.request.deadline);

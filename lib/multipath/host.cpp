@@ -12,7 +12,7 @@ namespace twinsite::multipath {
 
 namespace {
 
-constexpr std::uint64_t highest_lun = 1023;
+constexpr std::uint64_t highest_lun = 16383; // flat addressing, SAM-5
 constexpr const char* target_suffix = ".target";
 constexpr const char* attachment_suffix = ".attachment";
 
@@ -150,7 +150,7 @@ std::string Volume::wwid() const {
 }
 
 std::optional<Volume> volume_of(const Host& host, std::string_view device) {
-    if (!device.starts_with(device_prefix)) {
+    if (!device.starts_with(std::string(device_prefix).append(wwid_prefix))) {
         return std::nullopt;
     }
     Paths targets = entries_in(host.state_directory()).value_or(Paths());

@@ -146,7 +146,7 @@ Status write_scsi_attribute(const std::filesystem::path& file, const std::string
 Result<std::vector<Session>> sessions_of(const Host& host, const std::string& wwid) {
     const Paths directories =
         TRY(entries_in(host.root / "sys/class/iscsi_session", session_prefix));
-    const std::string wanted = std::string(iface_prefix) + (wwid.empty() ? "36001405" : wwid);
+    const std::string wanted = std::string(iface_prefix).append(wwid.empty() ? wwid_prefix : wwid);
     std::vector<Session> found;
     for (const auto& directory : directories) {
         if (const std::string iface = attribute_text(directory / "ifacename");

@@ -44,7 +44,8 @@ Result<bool> make_room(const Host& host, const Attachment& planned, Occasion occ
         return in_use_by(old->owner);
     } else if (!old->closing && occasion == Occasion::hotplug) {
         if (is_any_open(host, {*old}, deadline) ||
-            TRY(check_grants(host, {*old}, deadline)).standing == grant::Standing::held) {
+            (old->claim == planned.claim &&
+             TRY(check_grants(host, {*old}, deadline)).standing == grant::Standing::held)) {
             return false;
         }
     } else if (!old->closing && is_in_use(host, *old, deadline)) {

@@ -36,4 +36,9 @@ inline std::string mount_attribute(std::string_view name) {
     return std::string("twinsite-mount-").append(name);
 }
 
+/// The private node attribute that a host has while the server responds to it.
+inline std::string reachable_attribute(std::string_view name) {
+    return std::string("twinsite-reachable-").append(name);
+}
+
 } // namespace twinsite::datastore

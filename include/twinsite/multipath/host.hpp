@@ -55,6 +55,8 @@ void unregister_target(const Host& host, const std::string& iqn);
 Result<Target> registered_target(const Host& host, const std::string& iqn);
 
 inline constexpr std::string_view device_prefix = "/dev/disk/by-id/dm-uuid-mpath-";
+/// Of every LIO target.
+inline constexpr std::string_view wwid_prefix = "36001405";
 
 struct Volume {
     std::string iqn{};
