@@ -1,10 +1,11 @@
 // Checks the nodes for multipath LUNs, and sets up open-iscsi and multipathd on the VM hosts.
-#include "lib/operations/multipath/volumes.hpp"
 #include "lib/operations/provision/host_setup.hpp"
 
 #include <twinsite/base/text.hpp>
 #include <twinsite/deploy/multipath_files.hpp>
 #include <twinsite/multipath/configuration.hpp>
+#include <twinsite/operations/names.hpp>
+#include <twinsite/site/domain.hpp>
 
 #include <fmt/format.h>
 
@@ -75,14 +76,6 @@ Result<bool> multipathd_is_configured(Environment& env, const deploy::MultipathH
 Result<HostSetup> plan_multipath_host(Environment& env, const std::string& node,
                                       const std::set<std::string>& wwids) {
     HostSetup setup;
-    if (const auto helper = env.remote.run(node, {{multipath_helper, "--help"}, {}}); !helper) {
-        if (helper.error().kind != ErrorKind::not_installed) {
-            return fail(helper.error());
-        }
-        setup.checks.push_back({node, "multipath", deploy::Verdict::error,
-                                "its agents do not support multipath LUNs: upgrade the package "
-                                "resource-agents-twinsite"});
-    }
     deploy::MultipathHost host{node};
     host.files = TRY(read_multipath_files(env, node));
     if (const deploy::NodeFile rules = deploy::multipath_udev_file(); !host.has(rules)) {

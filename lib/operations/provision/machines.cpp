@@ -1,4 +1,6 @@
 
+#include "lib/operations/multipath/volumes.hpp"
+
 #include <twinsite/base/file.hpp>
 #include <twinsite/base/text.hpp>
 #include <twinsite/deploy/migration.hpp>
@@ -59,6 +61,61 @@ Result<deploy::FilesByNode> topology_copies(const Environment& env,
         files[node.name] = {{default_topology_file, text, 0644, {}, deploy::Origin::copied}};
     }
     return files;
+}
+
+bool needs_multipath_release(const site::Lun& lun) {
+    return lun.multipath() || !lun.target.clients.empty() ||
+           !lun.target.reservation_volumes.empty();
+}
+
+/// Earlier agents would ignore the new parameters. The helper is part of their package.
+Status check_agents_upgraded(Environment& env, const deploy::Reports& reports) {
+    std::map<std::string, deploy::Errand> requests;
+    for (const auto& report : reports) {
+        requests[report.first].run = {{multipath_helper, "--help"}, {}};
+    }
+    for (const auto& [node, answer] : env.remote.ask_each(requests, node_probe_timeout)) {
+        if (!answer) {
+            return fail(
+                answer.error().in(answer.error().kind == ErrorKind::not_installed
+                                      ? "upgrade the package resource-agents-twinsite on " + node
+                                      : node));
+        }
+    }
+    return {};
+}
+
+/// During a rolling upgrade, no node may get a topology that its release does not understand.
+Status check_features_supported(Environment& env, const site::Topology& topology,
+                                const deploy::FilesByNode& files, const deploy::Reports& reports) {
+    if (std::ranges::any_of(topology.luns, needs_multipath_release)) {
+        TRY(check_agents_upgraded(env, reports));
+    } else if (std::ranges::none_of(topology.luns, &site::Lun::datastore)) {
+        return {};
+    }
+    const std::string trial = "/run/twinsite-new-topology.json";
+    std::map<std::string, deploy::Errand> requests;
+    for (const auto& [node, report] : reports) {
+        const auto& wanted = files.at(node);
+        const auto file = std::ranges::find(wanted, default_topology_file, &deploy::NodeFile::path);
+        if (node != env.node && file != wanted.end() &&
+            std::ranges::count(report.differing, file->path) > 0) {
+            requests[node].write = {{trial, file->content}};
+            requests[node].run = {{"twinsite", "names", "site", "--topology", trial}, {}};
+        }
+    }
+    for (const auto& [node, answer] : env.remote.ask_each(requests, node_probe_timeout)) {
+        if (!answer) {
+            return fail(answer.error().in(node));
+        }
+        if (!answer->output.ok()) {
+            return fail(
+                ErrorKind::conflict,
+                fmt::format("twinsite on {} cannot read the new topology: upgrade that node first",
+                            node));
+        }
+    }
+    return {};
 }
 
 Status refuse_file_conflicts(std::vector<std::string> conflicts) {
@@ -228,6 +285,7 @@ Result<deploy::Succession> Machines::check_files(bool force) const {
         }
     }
     TRY(check_keys());
+    TRY(check_features_supported(env_, topology_, files_, reports_));
     auto succession = TRY(deploy::plan_succession(env_.node, files_, reports_));
     TRY(force ? Status() : refuse_file_conflicts(succession.conflicts));
     return succession;
@@ -342,6 +400,7 @@ Result<deploy::Succession> compare_topologies(Environment& env, const site::Topo
             reports[node] = std::move(answer->report);
         }
     }
+    TRY(check_features_supported(env, topology, files, reports));
     auto succession = TRY(deploy::plan_succession(env.node, files, reports));
     TRY(refuse_file_conflicts(succession.conflicts));
     return succession;
