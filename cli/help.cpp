@@ -109,6 +109,7 @@ constexpr auto help_entries = std::to_array<HelpEntry>({
     {task_recover, "grant list", "red"},
     {task_recover, "grant recover", "red --yes"},
     {task_recover, "grant acquire", "/etc/twinsite/vm/web.xml --to /run/web.xml --yes"},
+    {task_recover, "reservation reset", "red --yes"},
     {task_recover, "report", "--since 2h /var/tmp"},
 });
 

@@ -3,6 +3,7 @@
 #include <twinsite/base/table.hpp>
 #include <twinsite/base/text.hpp>
 #include <twinsite/operations/grants.hpp>
+#include <twinsite/operations/reservations.hpp>
 
 #include <fmt/format.h>
 
@@ -82,6 +83,14 @@ void add_grant_commands(Command& root) {
          .target = &request.targets,
          .help = "IQN[=PORT] that issues grants (default: from the topology)"},
         {.names = "--key-file", .target = &request.key_file, .help = "File with the grant key"}};
+
+    Command& reset = root.command("reservation", "Recover persistent reservations")
+                         .command("reset", "Start a LUN without its damaged reservations");
+    auto& damaged = reset.runs<operations::ResetReservationsRequest>();
+    reset.options = {{.names = "LUN",
+                      .target = &damaged.lun,
+                      .help = "LUN name, or a target's resource ID or IQN",
+                      .required = true}};
 }
 
 } // namespace twinsite::cli

@@ -183,7 +183,7 @@ Result<Exit> print_lun_listing(Context& context) {
                           {"STATE", "state"},
                           {"NODE", "node"},
                           {"HOME", "home"},
-                          {"ADDRESS", "address"},
+                          {"ADDRESS", "addresses"},
                           {"SIZE", "size_mib"},
                           {"REPLICAS", "copies"}},
                          {{"PROBLEM", "problem"}});
@@ -194,13 +194,14 @@ void declare_volume_list(Command& command) {
     command.options = {{"--usage", &usage, "Query the allocated space over ssh"}};
     command.action = [&usage](Context& context) -> Result<Exit> {
         const Json volumes = TRY(operations::volume_listing(context.env, usage));
-        return print_listing(context, volumes, "volumes",
-                             {{"NAME", "name"},
-                              {"NUMBER", "number"},
-                              {"DEVICE", "device"},
-                              {"ROLE", "role"},
-                              {"SIZE", "size_mib"}},
-                             {{"ALLOCATED", "allocated_mib"}, {"VMS", "vms"}});
+        return print_listing(
+            context, volumes, "volumes",
+            {{"NAME", "name"},
+             {"NUMBER", "number"},
+             {"DEVICE", "device"},
+             {"ROLE", "role"},
+             {"SIZE", "size_mib"}},
+            {{"ALLOCATED", "allocated_mib"}, {"VMS", "vms"}, {"CLIENTS", "clients"}});
     };
 }
 

@@ -164,8 +164,8 @@ void add_whatif_command(Command& root) {
     command.options = {
         {.names = "--fail",
          .target = &request.fail,
-         .help =
-             "node:NAME, power:NAME, pdu:NAME, site:NAME, storage:NAME or link; may be repeated",
+         .help = "node:NAME, power:NAME, pdu:NAME, site:NAME, storage:NAME, fabric:NUMBER or link; "
+                 "may be repeated",
          .greedy = true},
         {.names = "--add-vm",
          .target = &request.add_vms,

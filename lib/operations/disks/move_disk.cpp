@@ -3,6 +3,7 @@
 #include "lib/operations/disks/storage.hpp"
 #include "lib/operations/disks/switchover.hpp"
 #include "lib/operations/multipath/volumes.hpp"
+#include "lib/operations/provision/stages.hpp"
 
 #include <twinsite/base/text.hpp>
 #include <twinsite/operations/disks/space.hpp>
@@ -231,6 +232,11 @@ private:
         const std::string& device = plan.device;
         site::Xml disk =
             site::moved_disk(*site::disk_called(domain_, device), plan, *to.lun, *to.volume);
+        if (site::disk_called(domain_, device)->get("type") != "network") {
+            site::Xml alone; // it may be the first disk that needs its LUN's password
+            alone.ensure("devices").add(disk);
+            TRY(run_steps(env_, plan_chap_secrets(env_, topology_, {{*vm_, alone}})));
+        }
         Session host = TRY(session_for_move(env_, plan.host, name_));
         TRY(attach_multipath_volume(host, domain_, to));
         const std::string initiator =

@@ -275,6 +275,10 @@ Result<Plan> plan(Environment& env, const UnexportVolumeRequest& request) {
         std::ranges::count(topology.anti_affinity, rule, &site::AntiAffinity::name) > 0) {
         edit = keeping_hosts(env, in_sequence({edit, removing({"anti_affinity", rule})}));
     }
+    if (std::ranges::count(disk.lun->target.reservation_volumes, disk.volume->name) > 0) {
+        env.reporter.warning("warning: if this client holds the reservation, it is released and "
+                             "preempted members can write again");
+    }
     Plan result = finish_removal(env);
     if (exported) {
         result = TRY(plan_removal(env, topology, edit));

@@ -185,6 +185,13 @@ Result<Plan> plan(Environment& env, const GrowRequest& request) {
           .run = [&env, after, request] { return grow_disk(env, after.topology, request.name); }},
          commit_step(env, "update the topology", edit)}};
     result.append(plan_distribution(env, after));
+    if (old.lun->client_of(*old.volume) != nullptr) {
+        result.summary =
+            "Rescan the volume on its clients now. On Linux: iscsiadm -m session --rescan";
+        if (old.lun->multipath()) {
+            result.summary += "; multipathd resize map " + site::wwid_of(*old.lun, *old.volume);
+        }
+    }
     return result;
 }
 

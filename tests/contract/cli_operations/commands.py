@@ -70,6 +70,7 @@ ROWS = [
     Row("resolve", "red --keep rz3", locks=False, error="there is no site"),
     Row("grant recover", "red", locks=False, error="that issues grants"),
     Row("grant acquire", "/missing.xml --to /tmp/new.xml", locks=False, error="missing.xml"),
+    Row("reservation reset", "red", locks=False, error="that issues grants"),
     Row("alert test", locks=False, error="has no recipient"),
     Row("report", "/etc/passwd", locks=False, error="already exists"),
 ]
