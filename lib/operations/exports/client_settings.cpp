@@ -41,8 +41,30 @@ while read -r record; do
     printf 'node.session.auth.password = %s\n' "$CHAP_PASSWORD" >>"$record"
 done
 node -o update -n node.startup -v automatic
-node --login || [ $? = 15 ] # already logged in
-node --rescan
+node --login || true # a portal may be down, or already in use
+node --rescan        # fails without any session
+)";
+
+constexpr std::string_view linux_retry_script =
+    R"(# open-iscsi does not retry a portal that was down at boot.
+unit=twinsite-login-{}-$iface
+cat >"/etc/systemd/system/$unit.service" <<END
+[Unit]
+After=open-iscsi.service
+[Service]
+Type=oneshot
+ExecStart=-iscsiadm -m node -T $target -I $iface --login
+LogLevelMax=notice
+END
+cat >"/etc/systemd/system/$unit.timer" <<END
+[Timer]
+OnActiveSec=20
+OnUnitInactiveSec=20
+AccuracySec=1
+[Install]
+WantedBy=timers.target
+END
+systemctl enable --now "$unit.timer"
 )";
 
 std::string linux_client_script(const ClientAccess& access) {
@@ -72,9 +94,9 @@ std::string linux_client_script(const ClientAccess& access) {
     } else {
         set("node.session.timeo.replacement_timeout", std::to_string(client_patience_s));
     }
-    return script + fmt::format(linux_login_script,
-                                fmt::arg("portals", join(access.portals, "' '")),
-                                fmt::arg("settings", settings));
+    script += fmt::format(linux_login_script, fmt::arg("portals", join(access.portals, "' '")),
+                          fmt::arg("settings", settings));
+    return several_paths ? script + fmt::format(linux_retry_script, access.lun.name) : script;
 }
 
 std::string esxi_client_script(const ClientAccess& access) {
