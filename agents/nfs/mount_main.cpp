@@ -1,0 +1,152 @@
+// ocf:twinsite:nfs-mount. "Started" means that the host keeps the datastore mounted whenever it
+// can. An unreachable server is no failure of this host, and nothing that a restart would repair.
+#include "agents/nfs/parameters.hpp"
+
+#include <twinsite/attrd/node_attribute.hpp>
+#include <twinsite/base/canonical.hpp>
+#include <twinsite/base/datastore_layout.hpp>
+#include <twinsite/base/file.hpp>
+#include <twinsite/datastore/client.hpp>
+#include <twinsite/log/log.hpp>
+#include <twinsite/process/background.hpp>
+
+#include <sys/mount.h>
+
+#include <cerrno>
+
+namespace {
+
+using namespace twinsite;
+
+/// Longer than a planned move of the server.
+constexpr std::chrono::seconds server_timeout{8};
+constexpr std::chrono::seconds unmount_wait{2};
+/// For guests that are still migrating away.
+constexpr std::chrono::hours longest_unmount{1};
+
+ocf::Description mount_description() {
+    return {"nfs-mount",
+            "Keeps a datastore mounted",
+            "Keeps a datastore mounted on /srv/twinsite/DATASTORE. Run it as a clone. No action "
+            "fails or hangs because the server is unreachable: the monitor retries, and reports "
+            "the problem in the node attribute twinsite-mount-DATASTORE.",
+            {nfs::datastore_parameter(), nfs::ip_parameter()},
+            {{"start", 30}, {"stop", 30}, {"monitor", 30, 10}, {"validate-all", 20}}};
+}
+
+class MountAgent {
+public:
+    explicit MountAgent(const ocf::Request& request)
+        : request_(request) {}
+
+    ocf::Outcome perform() {
+        if (request_.action == "stop") {
+            return ocf::outcome_of(nfs::is_datastore_name(name_) ? stop() : Status());
+        }
+        const Status valid = nfs::check_common_parameters(request_.values);
+        if (!valid || request_.action == "validate-all") {
+            return ocf::outcome_of(valid);
+        }
+        if (request_.action == "start") {
+            return ocf::outcome_of(start());
+        }
+        const auto published = read_file(marker_);
+        if (!published) {
+            return published.error().kind == ErrorKind::not_found
+                       ? ocf::Outcome::of(ocf::ExitCode::not_running)
+                       : ocf::Outcome::of(published.error());
+        }
+        return ocf::outcome_of(request_.probe ? Status() : maintain(*published));
+    }
+
+private:
+    Status start() {
+        TRY(make_state_folder(marker_.parent_path()));
+        TRY(write_note(marker_, "unknown"));
+        return maintain("unknown");
+    }
+
+    Status maintain(const std::string& published) {
+        const auto mounts = TRY(datastore::mounted_datastores());
+        const std::string ip = canonical_address(request_.values.text("ip"));
+        const bool mounted = mounts.contains(name_);
+        if (mounted && mounts.at(name_) != ip) {
+            return fail(ErrorKind::conflict, datastore::mount_point(name_) +
+                                                 " is still mounted from " + mounts.at(name_));
+        }
+        const Deadline soon = request_.deadline.within(clock_, server_timeout);
+        const Status works = mounted ? datastore::ping_server(name_, runner_, soon)
+                                     : datastore::mount_datastore(name_, ip, runner_, soon);
+        report_reachable(works.has_value());
+        const std::string problem = works ? "" : mounted ? "unresponsive" : "unmounted";
+        if (problem != published && !works) {
+            log::warning("datastore {} is {}: {}", name_, problem, works.error().message);
+        }
+        if ((problem != published || !works) && publish(problem)) {
+            static_cast<void>(write_note(marker_, problem));
+        }
+        return {};
+    }
+
+    /// The VM agent restarts a guest that has lost its storage only if another host has it.
+    void report_reachable(bool reachable) {
+        if (request_.is_from_pacemaker()) {
+            const attrd::PrivateAttribute attribute{datastore::reachable_attribute(name_), runner_};
+            const Deadline soon = request_.deadline.within(clock_, std::chrono::seconds(5));
+            static_cast<void>(reachable ? attribute.set(request_.node(), "yes", soon)
+                                        : attribute.remove(request_.node(), soon));
+        }
+    }
+
+    Status publish(const std::string& problem) {
+        if (!request_.is_from_pacemaker()) {
+            return {};
+        }
+        attrd::NodeAttribute attribute(datastore::mount_attribute(name_), runner_);
+        const Deadline soon = request_.deadline.within(clock_, std::chrono::seconds(5));
+        return problem.empty() ? attribute.remove(soon) : attribute.set(problem, soon);
+    }
+
+    [[nodiscard]] bool is_unmounted() const {
+        const auto mounts = datastore::mounted_datastores();
+        return mounts && !mounts->contains(name_);
+    }
+
+    /// A mount excludes no other host, so one that remains is no reason to fence this one.
+    Status stop() {
+        remove_file(marker_);
+        report_reachable(false);
+        if (is_unmounted()) {
+            return {};
+        }
+        const Status began = process::run_in_background({}, [this] {
+            poll_until(clock_, Deadline::after(clock_, longest_unmount), Milliseconds(500), [&] {
+                return read_file(marker_).has_value() ||
+                       ::umount2(datastore::mount_point(name_).c_str(), 0) == 0 || errno != EBUSY;
+            });
+        });
+        if (!began) {
+            log::warning("datastore {} stays mounted: {}", name_, began.error().message);
+        } else if (!poll_until(clock_, request_.deadline.within(clock_, unmount_wait),
+                               Milliseconds(20), [&] { return is_unmounted(); })) {
+            log::notice("datastore {} will be unmounted when it is no longer in use", name_);
+        }
+        return {};
+    }
+
+    const ocf::Request& request_;
+    std::string name_ = request_.values.text("datastore");
+    /// Exists while the resource is started, and holds the published value of the attribute.
+    std::filesystem::path marker_ = "/run/twinsite-nfs-mount/" + name_;
+    SystemClock clock_;
+    process::SystemCommandRunner runner_;
+};
+
+} // namespace
+
+int main(int argc, char** argv) {
+    return ocf::run(mount_description(), argc, argv, [](const ocf::Request& request) {
+        return ocf::ActionTable{
+            {request.action, [&request] { return MountAgent(request).perform(); }}};
+    });
+}

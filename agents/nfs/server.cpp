@@ -1,0 +1,276 @@
+#include "agents/nfs/server.hpp"
+
+#include <twinsite/base/datastore_layout.hpp>
+#include <twinsite/base/file.hpp>
+#include <twinsite/base/text.hpp>
+#include <twinsite/log/log.hpp>
+
+#include <fcntl.h>
+#include <fmt/format.h>
+#include <sys/mount.h>
+#include <sys/stat.h>
+#include <sys/statvfs.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <csignal>
+
+namespace twinsite::nfs {
+
+namespace {
+
+namespace fs = std::filesystem;
+
+/// The shortest that the kernel accepts. An expired client keeps its locks until another one asks
+/// for them (Linux 5.19), so a short outage costs nothing.
+constexpr const char* lease_seconds = "10\n";
+/// An upper bound: it ends when all recorded clients have returned.
+constexpr const char* grace_seconds = "30\n";
+constexpr Milliseconds helper_poll{10};
+constexpr Milliseconds helper_timeout{15000};
+constexpr Milliseconds membership_timeout{5000};
+constexpr std::uint64_t records_reserve_bytes = std::uint64_t{2} << 20;
+
+fs::path runtime_directory(const std::string& name) {
+    return fs::path("/run/twinsite-nfs") / name;
+}
+
+/// On the mirror, but not exported.
+fs::path records_directory(const Server& server) {
+    return fs::path(server.directory) / "clients";
+}
+
+std::vector<fs::path> directory_entries(const fs::path& directory) {
+    std::vector<fs::path> entries;
+    std::error_code error;
+    for (fs::directory_iterator at(directory, error), end; !error && at != end;
+         at.increment(error)) {
+        entries.push_back(at->path());
+    }
+    return entries;
+}
+
+/// The running instances of PROGRAM that belong to the datastore NAME.
+std::vector<pid_t> helper_processes(const std::string& name, std::string_view program) {
+    const std::string argument = runtime_directory(name).string() + "/";
+    std::vector<pid_t> found;
+    for (const fs::path& entry : directory_entries("/proc")) {
+        const auto id = parse_integer(entry.filename().string(), 2, INT32_MAX);
+        if (id && trim(read_file(entry / "comm").value_or("")) == program &&
+            read_file(entry / "cmdline").value_or("").find(argument) != std::string::npos) {
+            found.push_back(static_cast<pid_t>(*id));
+        }
+    }
+    return found;
+}
+
+/// The daemon detaches before it is ready, which it is once it has opened a file named LAST_OPENED.
+Status ensure_helper(const Server& server, const Host& host, const std::vector<std::string>& argv,
+                     std::string_view last_opened) {
+    if (!helper_processes(server.name, argv.front()).empty()) {
+        return {};
+    }
+    TRY(in_server_namespaces(server, [&] { return host.run(argv); }));
+    const auto running = helper_processes(server.name, argv.front());
+    bool ready = false;
+    poll_until(host.clock, host.deadline.within(host.clock, helper_timeout), helper_poll, [&] {
+        if (running.empty()) {
+            return true;
+        }
+        const auto files = directory_entries(fmt::format("/proc/{}/fd", running.front()));
+        ready = std::ranges::any_of(files, [&](const fs::path& file) {
+            std::error_code closed;
+            return fs::read_symlink(file, closed).string().ends_with(last_opened);
+        });
+        return ready || files.empty();
+    });
+    return ready ? Status()
+                 : fail(ErrorKind::internal, argv.front() + " did not start; see the system log");
+}
+
+Status ensure_helpers(const Server& server, const Host& host) {
+    const fs::path runtime = runtime_directory(server.name);
+    TRY(ensure_helper(server, host,
+                      {"nfsdcld", "-p", runtime / "pipes", "-s", records_directory(server)},
+                      "inotify"));
+    return ensure_helper(server, host,
+                         {"rpc.mountd", "-N", "2", "-N", "3", "-t", "1", "-s", runtime / "exports"},
+                         "nfsd.fh/channel");
+}
+
+Result<struct statvfs> examine_file_system(const std::string& directory) {
+    struct stat own {};
+    struct stat parent {};
+    struct statvfs usage {};
+    if (::stat(directory.c_str(), &own) != 0 || ::stat((directory + "/..").c_str(), &parent) != 0 ||
+        ::statvfs(directory.c_str(), &usage) != 0) {
+        return fail(error_from_errno(errno, directory));
+    }
+    if (own.st_dev == parent.st_dev) {
+        return fail(ErrorKind::conflict, "no file system is mounted on " + directory);
+    }
+    if ((usage.f_flag & ST_RDONLY) != 0) {
+        return fail(ErrorKind::conflict, directory + " is read-only; see the kernel log");
+    }
+    return usage;
+}
+
+/// Without room for the client records, a full datastore would lose all locks when it moves.
+void keep_room_for_records(const fs::path& reserve, std::uint64_t free_bytes) {
+    if (free_bytes < records_reserve_bytes) {
+        ::unlink(reserve.c_str());
+    } else if (free_bytes > 2 * records_reserve_bytes) {
+        const FileDescriptor file(::open(reserve.c_str(), O_WRONLY | O_CREAT | O_CLOEXEC, 0600));
+        static_cast<void>(::posix_fallocate(file.get(), 0, off_t{records_reserve_bytes}));
+    }
+}
+
+Status prepare_records(const Server& server, const Host& host) {
+    const auto usage = TRY(examine_file_system(server.directory));
+    const fs::path records = records_directory(server);
+    for (const fs::path& each : {records, records.parent_path() / datastore::export_directory}) {
+        if (::mkdir(each.c_str(), 0755) != 0 && errno != EEXIST) {
+            return fail(error_from_errno(errno, each.string()));
+        }
+    }
+    keep_room_for_records(records / "reserve", usage.f_bfree * usage.f_frsize);
+    const fs::path database = records / "main.sqlite";
+    const bool was_stopped = ::unlink((records / "stopped").c_str()) == 0;
+    if (!was_stopped && ::access(database.c_str(), F_OK) == 0) {
+        const Host brief{host.runner, host.clock,
+                         host.deadline.within(host.clock, membership_timeout)};
+        if (const Status done = forget_lost_hosts(database, brief); !done) {
+            log::warning("the grace period may wait for failed hosts: {}", done.error().message);
+        }
+    }
+    return {};
+}
+
+Status write_export_table(const Server& server) {
+    std::string table;
+    for (const std::string& client : server.clients) {
+        // For a subnet, mountd never queries the DNS.
+        table +=
+            fmt::format("{}/{}\t{}/{}(rw,sync,no_wdelay,no_root_squash,no_subtree_check,fsid=0)\n",
+                        server.directory, datastore::export_directory, client,
+                        client.find(':') == std::string::npos ? 32 : 128);
+    }
+    return replace_file(runtime_directory(server.name) / "exports/etab", table);
+}
+
+/// These file systems belong to the network namespace in which they are mounted.
+Status mount_control_files(const fs::path& runtime) {
+    for (const auto& [type, name] : {std::pair{"nfsd", "nfsd"}, {"rpc_pipefs", "pipes"}}) {
+        TRY(make_state_folder(runtime / name));
+        if (::mount(type, (runtime / name).c_str(), type, 0, nullptr) != 0) {
+            return fail(error_from_errno(errno, fmt::format("mounting {}", type)));
+        }
+    }
+    return {};
+}
+
+/// In a child process, because it waits for the disk.
+Status set_server_threads(const std::string& name, unsigned count, const Host& host) {
+    return host.run({"tee", runtime_directory(name) / "nfsd/threads"}, fmt::format("{}\n", count));
+}
+
+bool has_server_threads(const std::string& name) {
+    const std::string count = read_file(runtime_directory(name) / "nfsd/threads").value_or("");
+    return parse_integer(trim(count), 1, INT32_MAX).has_value();
+}
+
+Status end_helper(const std::string& name, const std::string& program, const Host& host) {
+    const auto running = helper_processes(name, program);
+    for (const pid_t id : running) {
+        ::kill(id, SIGKILL);
+    }
+    const bool ended = poll_until(host.clock, host.deadline, helper_poll, [&] {
+        return std::ranges::all_of(running, [](pid_t id) {
+            return directory_entries(fmt::format("/proc/{}/fd", id)).empty();
+        });
+    });
+    return ended ? Status() : fail(ErrorKind::timeout, program + " does not exit");
+}
+
+} // namespace
+
+Result<bool> server_exists(const std::string& name) {
+    std::error_code error;
+    const bool exists = fs::exists(runtime_directory(name), error);
+    return error ? fail(error_from_errno(error.value(), runtime_directory(name).string()))
+                 : Result<bool>(exists);
+}
+
+Status start_server(const Server& server, const Host& host) {
+    if (TRY(server_exists(server.name))) {
+        if (monitor_server(server, host)) {
+            return reload_exports(server);
+        }
+        TRY(stop_server(server, host));
+    }
+    TRY(prepare_records(server, host));
+    const fs::path runtime = runtime_directory(server.name);
+    TRY(make_state_folder(runtime / "exports"));
+    TRY(write_export_table(server));
+    TRY(create_network(server, host));
+    TRY(in_server_namespaces(server, [&] { return mount_control_files(runtime); }));
+    TRY(ensure_helpers(server, host));
+    return in_server_namespaces(server, [&]() -> Status {
+        TRY(write_attribute(runtime / "nfsd/versions", "-2 -3 +4 -4.0\n"));
+        TRY(write_attribute(runtime / "nfsd/nfsv4leasetime", lease_seconds));
+        TRY(write_attribute(runtime / "nfsd/nfsv4gracetime", grace_seconds));
+        TRY(write_attribute(runtime / "nfsd/portlist", "tcp 2049\n"));
+        return set_server_threads(server.name, server.threads, host);
+    });
+}
+
+Status stop_server(const Server& server, const Host& host) {
+    if (!TRY(server_exists(server.name))) {
+        return {};
+    }
+    const fs::path runtime = runtime_directory(server.name);
+    const bool served = has_server_threads(server.name);
+    if (::access((runtime / "nfsd/threads").c_str(), F_OK) == 0) {
+        const Status ended = set_server_threads(server.name, 0, host);
+        TRY(served ? ended : Status());
+    }
+    TRY(end_helper(server.name, "rpc.mountd", host));
+    TRY(end_helper(server.name, "nfsdcld", host));
+    if (served && examine_file_system(server.directory)) {
+        static_cast<void>(write_note(records_directory(server) / "stopped", ""));
+    }
+    for (const char* name : {"nfsd", "pipes"}) {
+        if (::umount2((runtime / name).c_str(), MNT_DETACH) != 0 && errno != EINVAL &&
+            errno != ENOENT) {
+            return fail(error_from_errno(errno, (runtime / name).string()));
+        }
+    }
+    TRY(remove_network(server.name, host));
+    std::error_code error;
+    fs::remove_all(runtime, error);
+    return error ? fail(error_from_errno(error.value(), runtime.string())) : Status();
+}
+
+Result<int> monitor_server(const Server& server, const Host& host) {
+    if (!has_server_threads(server.name)) {
+        return fail(ErrorKind::internal, "the NFS server has no threads");
+    }
+    const auto usage = TRY(examine_file_system(server.directory));
+    TRY(ensure_helpers(server, host));
+    const std::uint64_t used = usage.f_blocks - usage.f_bfree;
+    const std::uint64_t usable = std::max<std::uint64_t>(1, used + usage.f_bavail);
+    return static_cast<int>((used * 100 + usable - 1) / usable); // as df(1) does
+}
+
+Status reload_exports(const Server& server) {
+    TRY(write_export_table(server));
+    return in_server_namespaces(server, []() -> Status {
+        for (const char* cache : {"auth.unix.ip", "nfsd.fh", "nfsd.export"}) {
+            TRY(write_attribute(fmt::format("/proc/net/rpc/{}/flush", cache), "1\n"));
+        }
+        return {};
+    });
+}
+
+} // namespace twinsite::nfs

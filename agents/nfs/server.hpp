@@ -1,0 +1,57 @@
+// One instance of the kernel's NFS server. The kernel has one for each network namespace, with its
+// own clients and grace period, so datastores can arrive on a node and leave it independently.
+#pragma once
+
+#include <twinsite/process/command.hpp>
+
+#include <filesystem>
+#include <functional>
+#include <string>
+#include <vector>
+
+namespace twinsite::nfs {
+
+struct Server {
+    std::string name;
+    std::string directory; ///< the mount point of its file system
+    std::string ip;
+    std::string nic;
+    std::vector<std::string> clients;
+    unsigned threads = 0;
+};
+
+struct Host {
+    process::CommandRunner& runner;
+    Clock& clock;
+    Deadline deadline;
+
+    [[nodiscard]] Result<std::string> output_of(std::vector<std::string> argv,
+                                                std::string input = {}) const {
+        return runner.run_ok({std::move(argv), std::move(input), {}}, deadline);
+    }
+    [[nodiscard]] Status run(std::vector<std::string> argv, std::string input = {}) const {
+        return output_of(std::move(argv), std::move(input)).map([](const std::string&) {});
+    }
+};
+
+Status start_server(const Server& server, const Host& host);
+/// Needs only the name, and also removes what an interrupted start has left.
+Status stop_server(const Server& server, const Host& host);
+/// Whether any part of it exists on this node.
+Result<bool> server_exists(const std::string& name);
+/// Restarts helper daemons that have died. Returns the percentage of the file system in use.
+Result<int> monitor_server(const Server& server, const Host& host);
+Status reload_exports(const Server& server);
+
+/// A namespace with an interface on the storage network and a link to this host, but no address.
+Status create_network(const Server& server, const Host& host);
+Status remove_network(const std::string& name, const Host& host);
+/// Runs WORK in that namespace, and under a host name that is the same on every node: clients
+/// reclaim their locks only from a server with the same name.
+Status in_server_namespaces(const Server& server, const std::function<Status()>& work);
+
+/// Removes the nodes that have left the cluster from the DATABASE of nfsdcld, so that the grace
+/// period ends as soon as the others have reclaimed their locks.
+Status forget_lost_hosts(const std::filesystem::path& database, const Host& host);
+
+} // namespace twinsite::nfs

@@ -1,0 +1,108 @@
+#include "agents/nfs/server.hpp"
+
+#include <twinsite/base/canonical.hpp>
+#include <twinsite/base/datastore_layout.hpp>
+#include <twinsite/base/handle.hpp>
+#include <twinsite/base/scsi_identity.hpp>
+#include <twinsite/base/text.hpp>
+#include <twinsite/network/network.hpp>
+
+#include <fcntl.h>
+#include <fmt/format.h>
+#include <net/if.h>
+#include <sched.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <cerrno>
+
+namespace twinsite::nfs {
+
+namespace {
+
+/// Of both ends of the link to the host, which therefore needs no neighbor discovery.
+constexpr const char* host_link_mac = "02:74:73:6e:66:73";
+
+/// An interface name has at most 15 characters.
+std::string host_link_name(const std::string& name) {
+    return fmt::format("tsnfs{:.8}", scsi::derived_serial(name, 0));
+}
+
+struct Uplink {
+    std::string nic;
+    std::string host_address;
+};
+
+Result<Uplink> find_uplink(const Server& server, const Host& host) {
+    std::vector<std::string> argv{"ip", "route", "get", server.ip};
+    if (!server.nic.empty()) {
+        argv.insert(argv.end(), {"oif", server.nic});
+    }
+    const auto words = split(TRY(host.output_of(argv)));
+    const auto after = [&](std::string_view key) {
+        const auto at = std::ranges::find(words, key);
+        return words.end() - at < 2 ? std::string() : at[1];
+    };
+    if (!after("local").empty()) {
+        return fail(ErrorKind::conflict, server.ip + " is an address of this host");
+    }
+    if (!after("via").empty() || after("dev").empty() || after("src").empty()) {
+        return fail(ErrorKind::unreachable,
+                    "this host has no address in the subnet of " + server.ip);
+    }
+    return Uplink{after("dev"), after("src")};
+}
+
+} // namespace
+
+Status create_network(const Server& server, const Host& host) {
+    const Uplink uplink = TRY(find_uplink(server, host));
+    const std::string space = datastore::network_namespace(server.name);
+    const std::string link = host_link_name(server.name);
+    const std::string nic = datastore::server_interface;
+    TRY(host.run({"ip", "netns", "add", space}));
+    TRY(host.run({"ip", "link", "add", "link", uplink.nic, "name", nic, "netns", space, "type",
+                  "macvlan", "mode", "bridge"}));
+    // A host cannot reach a macvlan on its own interface.
+    TRY(host.run({"ip", "link", "add", link, "address", host_link_mac, "arp", "off", "up", "type",
+                  "veth", "peer", "name", "host0", "address", host_link_mac, "netns", space}));
+    const auto configure = [&]() -> Status {
+        TRY(host.run({"ip", "-batch", "-"},
+                     "link set lo up\nlink set host0 arp off up\nlink set " + nic + " up\n"));
+        return host.run({"ip", "route", "add", uplink.host_address, "dev", "host0"});
+    };
+    TRY(in_server_namespaces(server, configure));
+    return host.run({"ip", "route", "add", server.ip, "dev", link, "src", uplink.host_address});
+}
+
+Status remove_network(const std::string& name, const Host& host) {
+    // The kernel dismantles a namespace later, but the host's route has to go now.
+    if (const std::string link = host_link_name(name); ::if_nametoindex(link.c_str()) != 0) {
+        const Status deleted = host.run({"ip", "link", "delete", link});
+        TRY(::if_nametoindex(link.c_str()) == 0 ? Status() : deleted);
+    }
+    const std::string space = datastore::network_namespace(name);
+    return ::access(("/run/netns/" + space).c_str(), F_OK) == 0
+               ? host.run({"ip", "netns", "delete", space})
+               : Status();
+}
+
+Status in_server_namespaces(const Server& server, const std::function<Status()>& work) {
+    const FileDescriptor own_network(::open("/proc/self/ns/net", O_RDONLY | O_CLOEXEC));
+    const FileDescriptor own_name(::open("/proc/self/ns/uts", O_RDONLY | O_CLOEXEC));
+    if (!own_network.valid() || !own_name.valid()) {
+        return fail(error_from_errno(errno, "/proc/self/ns"));
+    }
+    const ScopeExit leave([&] {
+        ::setns(own_network.get(), CLONE_NEWNET);
+        ::setns(own_name.get(), CLONE_NEWUTS);
+    });
+    TRY(network::enter_network_namespace(datastore::network_namespace(server.name)));
+    const std::string name = "twinsite-" + canonical_address(server.ip);
+    if (::unshare(CLONE_NEWUTS) != 0 || ::sethostname(name.data(), name.size()) != 0) {
+        return fail(error_from_errno(errno, "setting the name of the NFS server"));
+    }
+    return work();
+}
+
+} // namespace twinsite::nfs
