@@ -44,6 +44,10 @@ Status check_unused(const Topology& topology, const Lun& lun, const Volume& volu
 /// Without host and slice. Errors: as check_unused().
 Result<DiskMove> plan_disk_move(const Topology& topology, const Vm& vm, const Xml& domain,
                                 const std::string& device, const Lun& lun, const Volume& volume);
+/// To the image FILE of a datastore, unless that is empty. The caller proves the image unused.
+Result<DiskMove> plan_disk_move(const Topology& topology, const Vm& vm, const Xml& domain,
+                                const std::string& device, const Lun& lun, const Volume& volume,
+                                const std::string& file);
 
 Values to_mark(const DiskMove& move);
 /// Nothing when MARK is not that of a move.

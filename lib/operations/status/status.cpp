@@ -74,6 +74,9 @@ Json map_luns_json(const site::SiteMap& map) {
         if (lun.lun->multipath()) {
             luns.back()["paths"] = map_paths_json(lun);
         }
+        if (lun.datastore_percent) {
+            luns.back()["datastore_used_percent"] = *lun.datastore_percent;
+        }
         if (lun.behind_kib) {
             luns.back()["behind_kib"] = *lun.behind_kib;
         }

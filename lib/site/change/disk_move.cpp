@@ -4,6 +4,7 @@
 #include <twinsite/base/text.hpp>
 #include <twinsite/base/vm_conventions.hpp>
 #include <twinsite/site/addition.hpp>
+#include <twinsite/site/datastore.hpp>
 #include <twinsite/site/disk_move.hpp>
 #include <twinsite/site/domain_edit.hpp>
 #include <twinsite/site/marks.hpp>
@@ -99,13 +100,19 @@ Status check_unused(const Topology& topology, const Lun& lun, const Volume& volu
 
 Result<DiskMove> plan_disk_move(const Topology& topology, const Vm& vm, const Xml& domain,
                                 const std::string& device, const Lun& lun, const Volume& volume) {
-    TRY(check_unused(topology, lun, volume));
-    TRY(lun.multipath() ? check_uncached(vm, domain, device) : Status());
+    return plan_disk_move(topology, vm, domain, device, lun, volume, "");
+}
+
+Result<DiskMove> plan_disk_move(const Topology& topology, const Vm& vm, const Xml& domain,
+                                const std::string& device, const Lun& lun, const Volume& volume,
+                                const std::string& file) {
+    TRY(file.empty() ? check_unused(topology, lun, volume) : Status());
+    TRY(lun.multipath() || lun.is_datastore() ? check_uncached(vm, domain, device) : Status());
     DiskMove move{.vm = vm.name,
                   .host = {},
                   .device = device,
-                  .to = volume_name(lun, volume),
-                  .source = source_name(lun, volume),
+                  .to = disk_name(lun, volume, file),
+                  .source = file.empty() ? source_name(lun, volume) : image_path(lun, file),
                   .home = lun.home};
     const auto disks = domain_disks(topology, domain);
     // A disk that is not recognized may be on any of them.
@@ -116,13 +123,13 @@ Result<DiskMove> plan_disk_move(const Topology& topology, const Vm& vm, const Xm
     };
     for (const Lun& each : topology.luns) {
         for (const Volume& part : each.volumes) {
-            if (vm.uses(each, part) && is_needed(part)) {
+            if (&part != &volume && vm.uses(each, part) && is_needed(part)) {
                 move.luns.push_back(volume_name(each, part));
                 move.home = each.home == lun.home ? move.home : vm.home;
             }
         }
     }
-    move.luns.push_back(move.to);
+    move.luns.push_back(volume_name(lun, volume));
     return move;
 }
 
@@ -178,6 +185,10 @@ Xml* disk_called(Xml& domain, std::string_view device) {
 }
 
 Xml moved_disk(Xml disk, const DiskMove& move, const Lun& lun, const Volume& volume) {
+    if (lun.is_datastore()) {
+        set_image_source(disk, lun, move.to.substr(move.to.find('/') + 1));
+        return disk;
+    }
     disk.ensure("driver").set("type", "raw");
     const bool had_login = disk.get("type") == "network";
     set_source(disk, lun, volume);

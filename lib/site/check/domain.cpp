@@ -1,3 +1,4 @@
+#include "lib/site/check/datastores.hpp"
 #include "lib/site/model/address_bits.hpp"
 #include "lib/site/model/domain_elements.hpp"
 
@@ -227,6 +228,7 @@ std::vector<Finding> check_domain(const Topology& topology, const Vm& vm, const 
             continue;
         }
         check_driver(vm, disk, findings);
+        check_image_disk(topology, vm, disk, findings);
         const Xml* source = disk.child("source");
         if (const Disk* bypassed = bypassed_multipath(source, own)) {
             findings.push_back(

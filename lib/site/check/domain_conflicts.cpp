@@ -2,6 +2,7 @@
 
 #include <twinsite/base/text.hpp>
 #include <twinsite/site/check.hpp>
+#include <twinsite/site/datastore.hpp>
 #include <twinsite/site/domain_check.hpp>
 #include <twinsite/site/xen.hpp>
 
@@ -35,7 +36,7 @@ std::string storage_behind(const Xml& source, const Vm& vm, const std::vector<Di
     for (const Disk& disk : volumes) {
         if (names_target_of(source, disk) || is_disk_of(source, disk) ||
             is_mirror_device_of(source.get("dev"), disk)) {
-            return disk.name();
+            return disk_name(disk.lun, disk.volume, image_on(disk.lun, source.get("file")));
         }
         if (vm.uses(disk.lun, disk.volume)) {
             own.push_back(disk.name());

@@ -1,3 +1,4 @@
+#include "lib/site/check/datastores.hpp"
 #include "lib/site/check/grants.hpp"
 #include "lib/site/check/values.hpp"
 #include "lib/site/model/fence_devices.hpp"
@@ -361,6 +362,7 @@ std::vector<Finding> check(const Topology& topology) {
                       check_grants(topology), check_hypervisor(topology)}) {
         findings.insert(findings.end(), part.begin(), part.end());
     }
+    check_datastore_networks(topology, findings);
     sort_findings(findings);
     return findings;
 }

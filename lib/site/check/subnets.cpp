@@ -9,21 +9,6 @@
 
 namespace twinsite::site {
 
-namespace {
-
-bool has_address_in_subnet(const Node& node, const Address& subnet) {
-    const std::string bits = address_bits(subnet.ip);
-    const std::size_t usual = bits.size() == 32 ? 24 : 64;
-    const std::string network =
-        bits.substr(0, subnet.prefix > 0 ? static_cast<std::size_t>(subnet.prefix) : usual);
-    return std::ranges::any_of(node.addresses(), [&](const std::string& address) {
-        const std::string own = address_bits(address);
-        return own.size() == bits.size() && own.starts_with(network);
-    });
-}
-
-} // namespace
-
 std::vector<Finding> check_lun_subnets(const Topology& topology) {
     std::vector<Finding> findings;
     for (const Lun& lun : topology.luns) {
@@ -31,7 +16,7 @@ std::vector<Finding> check_lun_subnets(const Topology& topology) {
             std::vector<std::string> outside;
             for (const Replica& replica : lun.replicas()) {
                 const Node* node = topology.node(replica.node);
-                if (node != nullptr && !has_address_in_subnet(*node, address)) {
+                if (node != nullptr && addresses_in_subnet(*node, address).empty()) {
                     outside.push_back(replica.node);
                 }
             }

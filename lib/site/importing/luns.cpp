@@ -102,6 +102,11 @@ private:
                                             printable(name)),
                           "Correct or remove the mirror, and import again.");
         }
+        if (drbd == nullptr || drbd->fault.empty()) {
+            if (const auto parts = datastore_parts(family, name); !parts.empty()) {
+                return add_datastore(mirror, drbd, parts);
+            }
+        }
         if (const Refusal no = refusal(family, name, drbd); !no.why.empty()) {
             return refuse(members(family), no.why, no.what_to_do);
         }
@@ -114,6 +119,38 @@ private:
             if (std::find(between.begin(), between.end(), index) == between.end()) {
                 item(index).placed = true;
                 work_.lun_of.emplace(item(index).id, work_.topology.luns.size());
+            }
+        }
+        work_.topology.luns.push_back(std::move(lun));
+    }
+
+    /// The file system, server and address of a datastore called NAME; none for other families.
+    [[nodiscard]] std::vector<Item*> datastore_parts(const Family& family,
+                                                     const std::string& name) const {
+        auto& items = work_.inventory.items();
+        const auto server = std::ranges::find_if(items, [&](const Item& each) {
+            return each.kind == "ocf:twinsite:nfs-server" && each.parameter("datastore") == name;
+        });
+        if (server == items.end() || !family.targets.empty() || family.addresses.size() != 1 ||
+            family.between.size() != 1 || item(family.between[0]).parameter("fstype") != "ext4") {
+            return {};
+        }
+        return {&item(family.between[0]), &*server, &item(family.addresses[0])};
+    }
+
+    void add_datastore(Item& mirror, const DrbdResource* drbd, const std::vector<Item*>& parts) {
+        Lun lun;
+        lun.name = mirror.parameter("drbd_resource");
+        lun.datastore = true;
+        read_mirror(work_, mirror, drbd, lun);
+        read_address(work_, {parts[2]}, nullptr, lun);
+        lun.address.nic = parts[1]->take("nic");
+        for (Item* part : {&mirror, parts[0], parts[1], parts[2]}) {
+            part->placed = true;
+            work_.lun_of.emplace(part->id, work_.topology.luns.size());
+            for (const char* implied : {"device", "directory", "fstype", "options", "force_unmount",
+                                        "datastore", "ip", "clients", "network_namespace"}) {
+                static_cast<void>(part->take(implied));
             }
         }
         work_.topology.luns.push_back(std::move(lun));
@@ -338,11 +375,18 @@ private:
         }
     }
 
-    /// The standby targets and the initiators follow from a LUN's fixed portals.
+    /// The standby targets and the initiators follow from a LUN's fixed portals, and the mounts
+    /// from a datastore.
     void path_clones() {
         std::set<std::string> ids;
         const auto& items = work_.inventory.items();
         for (Item& clone : work_.inventory.items()) {
+            if (clone.kind == "ocf:twinsite:nfs-mount" &&
+                work_.topology.lun(clone.take("datastore")) != nullptr) {
+                clone.placed = true;
+                static_cast<void>(clone.take("ip"));
+                ids.insert({clone.id, clone.clone});
+            }
             if (!clone.is_standby_target() && !clone.is_initiator()) {
                 continue;
             }

@@ -4,6 +4,7 @@
 #include <twinsite/base/canonical.hpp>
 #include <twinsite/base/scsi_identity.hpp>
 #include <twinsite/base/text.hpp>
+#include <twinsite/site/datastore.hpp>
 #include <twinsite/site/domain.hpp>
 
 #include <fmt/format.h>
@@ -136,6 +137,9 @@ bool is_mirror_device_of(std::string_view device, const Disk& disk) {
 }
 
 bool is_disk_of(const Xml& source, const Disk& disk) {
+    if (disk.lun.is_datastore()) {
+        return !image_on(disk.lun, source.get("file")).empty();
+    }
     return disk.lun.converged()
                ? is_mirror_device_of(source.get("dev"), disk)
                : is_network_disk_of(source, disk) || is_session_disk_of(source.get("dev"), disk) ||
@@ -184,7 +188,9 @@ std::string multipath_device(const Lun& lun, const Volume& volume) {
 }
 
 bool DomainDisk::overlaps(const DomainDisk& other) const {
-    return volume != nullptr && volume == other.volume && slices_overlap(*this, other);
+    return volume != nullptr && volume == other.volume &&
+           (file == other.file || file.empty() || other.file.empty()) &&
+           slices_overlap(*this, other);
 }
 
 std::vector<DomainDisk> domain_disks(const Topology& topology, const Xml& domain) {
@@ -203,6 +209,12 @@ std::vector<DomainDisk> domain_disks(const Topology& topology, const Xml& domain
                 disk = {disk.device, each.name(), &each.lun, &each.volume};
             }
         }
+        if (disk.lun != nullptr && disk.lun->is_datastore()) {
+            const Xml& driver = child_or_empty(element, "driver");
+            disk.file = image_on(*disk.lun, source->get("file"));
+            disk.format = driver.has("type") ? driver.get("type") : "raw";
+            disk.place = disk_name(*disk.lun, *disk.volume, disk.file);
+        }
         take_slice(*source, disk);
         found.push_back(std::move(disk));
     }
@@ -215,7 +227,7 @@ std::vector<std::string> whole_disks_on(const Lun& lun, const Volume& volume, co
     for (const Xml& disk : devices == nullptr ? std::vector<Xml>{} : devices->children) {
         const Xml* source = disk.child("source");
         const Xml* target = disk.child("target");
-        if (is_data_disk(disk) && source != nullptr && target != nullptr &&
+        if (is_data_disk(disk) && source != nullptr && target != nullptr && !lun.is_datastore() &&
             source->child("slices") == nullptr && is_disk_of(*source, {lun, volume})) {
             names.emplace_back(target->get("dev"));
         }

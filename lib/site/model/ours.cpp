@@ -3,6 +3,7 @@
 #include "lib/site/model/pacemaker_syntax.hpp"
 
 #include <twinsite/base/text.hpp>
+#include <twinsite/site/datastore.hpp>
 #include <twinsite/site/ids.hpp>
 #include <twinsite/site/topology_fields.hpp>
 
@@ -80,12 +81,18 @@ std::vector<std::string> service_resources(const Lun& lun) {
     if (lun.multipath()) {
         return {target_id(lun.name)};
     }
+    if (lun.is_datastore()) {
+        return {address_id(lun.name), target_id(lun.name), file_system_id(lun.name)};
+    }
     return {address_id(lun.name), target_id(lun.name)};
 }
 
 std::vector<std::string> cloned_resources(const Lun& lun) {
     if (lun.multipath()) {
         return {portals_id(lun.name), initiator_id(lun.name)};
+    }
+    if (lun.is_datastore()) {
+        return {mount_id(lun.name)};
     }
     return {};
 }
@@ -101,6 +108,9 @@ OurResources::OurResources(const Topology& topology) {
         }
         for (const std::string& id : cloned_resources(lun)) {
             by_id_[id] = by_id_[id + "-clone"] = {.lun = &lun};
+        }
+        if (lun.is_datastore()) {
+            by_id_[file_system_id(lun.name)] = {.lun = &lun};
         }
         if (!lun.second_address.ip.empty()) {
             by_id_[second_address_id(lun.name)] = {.lun = &lun};

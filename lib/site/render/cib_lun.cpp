@@ -1,4 +1,5 @@
 #include "lib/site/model/ours.hpp"
+#include "lib/site/render/cib_datastore.hpp"
 #include "lib/site/render/cib_parts.hpp"
 
 #include <twinsite/base/text.hpp>
@@ -48,12 +49,6 @@ Xml mirror_clone(const Lun& lun) {
                {"failure-timeout", "300s"},
                {"site", lun.home}});
     return clone;
-}
-
-Pairs member_meta(int stickiness) {
-    return {{"resource-stickiness", std::to_string(stickiness)},
-            {"migration-threshold", "3"},
-            {"failure-timeout", "300s"}};
 }
 
 /// A second network may be lost without a move: the first one is there.
@@ -232,6 +227,12 @@ Xml initiator_resource(const Lun& lun) {
 
 } // namespace
 
+Pairs member_meta(int stickiness) {
+    return {{"resource-stickiness", std::to_string(stickiness)},
+            {"migration-threshold", "3"},
+            {"failure-timeout", "300s"}};
+}
+
 std::string custom_grant_port(const Lun& lun) {
     return lun.has_grants() && lun.target.grant_port != Target{}.grant_port
                ? std::to_string(lun.target.grant_port)
@@ -248,7 +249,8 @@ void add_lun(const Topology& topology, const Lun& lun, const Scores& scores, Sec
     if (lun.converged()) {
         return; // promoted on both nodes: nothing to place, nothing to serve
     }
-    resources.add(lun_group(lun, scores));
+    resources.add(lun.is_datastore() ? datastore_group(topology, lun, scores)
+                                     : lun_group(lun, scores));
     constraints.add(at_home({mirror_clone_id(lun.name), "Promoted", lun.home, scores.lun_home}));
     if (topology.policy.failback == Failback::window) {
         // Weighs more than the stickiness that keeps a LUN where it is.
@@ -275,7 +277,9 @@ void add_lun(const Topology& topology, const Lun& lun, const Scores& scores, Sec
                      {}});
     if (lun.multipath()) {
         add_portals(lun, target_resource(lun, 1, "standby"), scores, resources, constraints);
-        add_initiators(topology, lun, initiator_resource(lun), resources, constraints);
+        add_host_clone(topology, initiator_resource(lun), resources, constraints);
+    } else if (lun.is_datastore()) {
+        add_mounts(topology, lun, resources, constraints);
     }
 }
 

@@ -19,15 +19,6 @@ void add_path_clone(const std::string& id, Xml member, const std::vector<std::st
     constraints.add(only_on(fmt::format("{}nodes-{}", constraint_prefix, id), id, nodes));
 }
 
-Xml path_order(const std::string& first, const std::string& then, const char* kind) {
-    return {"rsc_order",
-            {{"id", fmt::format("{}order-{}-{}", constraint_prefix, then, first)},
-             {"first", first},
-             {"then", then},
-             {"kind", kind}},
-            {}};
-}
-
 /// With influence, Pacemaker 2.1 restarts both instances of the portals when one fails.
 Xml colocation_with_portals(const std::string& resource, const Lun& lun, const std::string& score) {
     return {"rsc_colocation",
@@ -40,6 +31,15 @@ Xml colocation_with_portals(const std::string& resource, const Lun& lun, const s
 }
 
 } // namespace
+
+Xml path_order(const std::string& first, const std::string& then, const char* kind) {
+    return {"rsc_order",
+            {{"id", fmt::format("{}order-{}-{}", constraint_prefix, then, first)},
+             {"first", first},
+             {"then", then},
+             {"kind", kind}},
+            {}};
+}
 
 void add_portals(const Lun& lun, Xml standby, const Scores& scores, Section& resources,
                  Section& constraints) {
@@ -59,7 +59,7 @@ void add_portals(const Lun& lun, Xml standby, const Scores& scores, Section& res
     constraints.add(std::move(promotion));
 }
 
-void add_initiators(const Topology& topology, const Lun& lun, Xml initiator, Section& resources,
+void add_host_clone(const Topology& topology, Xml member, Section& resources,
                     Section& constraints) {
     std::vector<std::string> hosts;
     for (const Node& node : topology.nodes) {
@@ -68,8 +68,8 @@ void add_initiators(const Topology& topology, const Lun& lun, Xml initiator, Sec
         }
     }
     if (!hosts.empty()) {
-        add_path_clone(initiator_clone_id(lun.name), std::move(initiator), hosts, resources,
-                       constraints);
+        const std::string id = fmt::format("{}-clone", member.get("id"));
+        add_path_clone(id, std::move(member), hosts, resources, constraints);
     }
 }
 

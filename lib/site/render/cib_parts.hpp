@@ -45,6 +45,10 @@ Xml location(std::string_view id, std::string_view resource, std::string_view no
 Xml only_on(const std::string& id, const std::string& resource,
             const std::vector<std::string>& nodes);
 
+Xml path_order(const std::string& first, const std::string& then, const char* kind);
+/// The meta attributes of each resource that serves a LUN.
+Pairs member_meta(int stickiness);
+
 /// What draws a resource home.
 struct Preference {
     std::string resource;
@@ -84,8 +88,8 @@ std::string custom_grant_port(const Lun& lun);
 void add_portals(const Lun& lun, Xml standby, const Scores& scores, Section& resources,
                  Section& constraints);
 /// Clones INITIATOR on the compute nodes.
-void add_initiators(const Topology& topology, const Lun& lun, Xml initiator, Section& resources,
-                    Section& constraints);
+/// A clone of MEMBER on the compute nodes.
+void add_host_clone(const Topology& topology, Xml member, Section& resources, Section& constraints);
 /// Optional, so that a restart of the initiator resource restarts no VM.
 Xml after_initiator(const Lun& lun, const Vm& vm);
 void add_vms(const Topology& topology, const Scores& scores, Section& resources,

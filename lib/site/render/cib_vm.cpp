@@ -1,4 +1,5 @@
 #include "lib/site/model/placement.hpp"
+#include "lib/site/render/cib_datastore.hpp"
 #include "lib/site/render/cib_parts.hpp"
 #include "lib/site/render/cib_rules.hpp"
 
@@ -117,9 +118,10 @@ void add_lun_bonds(const Topology& topology, const Vm& vm, const Scores& scores,
             bind_to_device(vm, lun, constraints);
             continue;
         }
-        if (storage != nullptr && storage->multipath() &&
+        if (storage != nullptr && (storage->multipath() || storage->is_datastore()) &&
             std::ranges::any_of(topology.nodes, &Node::compute)) {
-            constraints.add(after_initiator(*storage, vm));
+            constraints.add(storage->is_datastore() ? after_mount(*storage, vm)
+                                                    : after_initiator(*storage, vm));
         }
         const std::string pair = fmt::format("{}-{}", vm_id(vm.name), lun_group_id(lun));
         constraints.add({"rsc_colocation",

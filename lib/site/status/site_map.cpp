@@ -2,6 +2,7 @@
 
 #include <twinsite/base/copy_scores.hpp>
 #include <twinsite/base/text.hpp>
+#include <twinsite/site/datastore.hpp>
 #include <twinsite/site/ids.hpp>
 #include <twinsite/site/paths.hpp>
 #include <twinsite/site/site_map.hpp>
@@ -212,6 +213,7 @@ LunEntry lun_entry(const Lun& lun, const ClusterState& state, const Where& where
         parts.push_back(state.resource(id));
     }
     entry.served_on = common_node(parts);
+    entry.datastore_percent = datastore_usage(lun, state);
     parts.insert(parts.begin(), mirror);
     if (mirror != nullptr) {
         entry.promoted_on = mirror->promoted_on();

@@ -64,11 +64,17 @@ std::string mirrors(const SiteMap& map) {
     std::string behind;
     std::string verified;
     std::string pools;
+    std::string datastores;
     for (const LunEntry& lun : map.luns) {
         const std::string name = prometheus_label(lun.lun->name);
         if (lun.behind_kib) {
             behind += fmt::format("ha_cluster_twinsite_lun_behind_kib{{lun=\"{}\"}} {}\n", name,
                                   *lun.behind_kib);
+        }
+        if (lun.datastore_percent) {
+            datastores +=
+                fmt::format("ha_cluster_twinsite_datastore_used_percent{{lun=\"{}\"}} {}\n", name,
+                            *lun.datastore_percent);
         }
         if (lun.verified) {
             verified +=
@@ -95,6 +101,7 @@ std::string mirrors(const SiteMap& map) {
         "Time of the last online verification", verified);
     add("ha_cluster_twinsite_lun_pool_used_percent", "Usage of the thin pool that holds the copy",
         pools);
+    add("ha_cluster_twinsite_datastore_used_percent", "Usage of the file system", datastores);
     return out;
 }
 

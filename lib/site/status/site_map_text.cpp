@@ -90,6 +90,9 @@ void add_lun(const SiteMap& map, const LunEntry& lun, std::vector<Row>& rows) {
                         {lun.tiebreaker_missing ? "missing" : "running",
                          lun.tiebreaker_missing ? Tone::warning : Tone::good}});
     }
+    if (const auto percent = lun.datastore_percent) {
+        rows.push_back({{""}, {""}, {"datastore"}, {fmt::format("{}% used", *percent)}});
+    }
     for (const Portal& portal : lun.lun->portals()) {
         const PortalSummary paths = summarize_paths(lun, portal);
         rows.push_back({{""},

@@ -1,0 +1,99 @@
+#include "lib/site/model/domain_elements.hpp"
+
+#include <twinsite/base/canonical.hpp>
+#include <twinsite/base/datastore_layout.hpp>
+#include <twinsite/base/text.hpp>
+#include <twinsite/site/datastore.hpp>
+#include <twinsite/site/ids.hpp>
+
+#include <algorithm>
+#include <cctype>
+
+namespace twinsite::site {
+
+std::string file_system_id(std::string_view lun) {
+    return std::string("datastore_").append(lun);
+}
+
+std::string mount_id(std::string_view lun) {
+    return std::string("mount_").append(lun);
+}
+
+std::string mount_clone_id(std::string_view lun) {
+    return mount_id(lun) + "-clone";
+}
+
+std::string image_path(const Lun& lun, std::string_view file) {
+    return datastore::mount_point(lun.name).append("/").append(file);
+}
+
+std::string image_on(const Lun& lun, std::string_view path) {
+    if (!lun.is_datastore()) {
+        return "";
+    }
+    const std::string directory = image_path(lun, "");
+    const std::string plain = canonical_path(path);
+    return plain.starts_with(directory) ? plain.substr(directory.size()) : "";
+}
+
+bool is_image_name(std::string_view file) {
+    const auto parts = split(file, "/");
+    return file.ends_with(".qcow2") && file.size() <= 200 && join(parts, "/") == file &&
+           std::ranges::none_of(parts, [](const auto& part) { return part.front() == '.'; }) &&
+           std::ranges::all_of(file, [](unsigned char c) {
+               return std::isalnum(c) != 0 || c == '.' || c == '-' || c == '_' || c == '/';
+           });
+}
+
+std::string disk_name(const Lun& lun, const Volume& volume, std::string_view file) {
+    return file.empty() ? volume_name(lun, volume) : (lun.name + "/").append(file);
+}
+
+void set_image_source(Xml& disk, const Lun& lun, std::string_view file) {
+    std::erase_if(disk.children, [](const Xml& part) {
+        return part.name == "source" || part.name == "backingStore" || part.name == "auth";
+    });
+    disk.set("type", "file");
+    disk.ensure("driver").set("name", "qemu");
+    disk.ensure("driver").set("type", "qcow2");
+    disk.add({"source", {{"file", image_path(lun, file)}}, {}})
+        .add({"seclabel", {{"model", "dac"}, {"relabel", "no"}}, {}});
+}
+
+void attach_image(Xml& domain, const Lun& lun, std::string_view file) {
+    auto& devices = domain.ensure("devices").children;
+    auto disk = std::ranges::find_if(devices, [&](const Xml& device) {
+        return is_data_disk(device) &&
+               image_on(lun, child_or_empty(device, "source").get("file")) == file;
+    });
+    if (disk == devices.end()) {
+        disk = std::ranges::find_if(devices, is_data_disk);
+    }
+    if (disk == devices.end()) {
+        disk = devices.insert(
+            disk, Xml{"disk", {}, {{"target", {{"dev", "vda"}, {"bus", "virtio"}}, {}}}});
+    }
+    set_image_source(*disk, lun, file);
+}
+
+bool keeps_owner(const Xml& source) {
+    return std::ranges::any_of(source.children, [](const Xml& part) {
+        return part.name == "seclabel" && part.get("model") == "dac" && part.get("relabel") == "no";
+    });
+}
+
+std::optional<std::int64_t> datastore_usage(const Lun& lun, const ClusterState& state) {
+    const ResourceState* server =
+        lun.is_datastore() ? state.resource(target_id(lun.name)) : nullptr;
+    const NodeState* node = server == nullptr || server->running.empty()
+                                ? nullptr
+                                : state.node(server->running.front().node);
+    const std::string name = datastore::usage_attribute(lun.name);
+    if (node == nullptr || !node->online || !node->attributes.contains(name)) {
+        return std::nullopt;
+    }
+    const auto percent = parse_integer(node->attributes.at(name), 0, 100);
+    return percent ? std::optional(*percent) : std::nullopt;
+}
+
+} // namespace twinsite::site
