@@ -2,6 +2,7 @@
 #pragma once
 
 #include <twinsite/base/canonical.hpp>
+#include <twinsite/deploy/plan.hpp>
 #include <twinsite/deploy/preflight.hpp>
 #include <twinsite/site/topology.hpp>
 
@@ -57,9 +58,6 @@ inline const DiskReport* find_disk(const Reports& reports, const site::Replica& 
     const auto report = reports.find(at.node);
     return report == reports.end() ? nullptr : find_disk(report->second, at.disk);
 }
-
-/// What NODE has of LUN, according to both drbdadm and the disks. Never not_configured.
-Copy copy_on(const Reports& reports, const site::Lun& lun, const std::string& node);
 
 /// DRBD keeps a bit for every 4 KiB and every other copy, and its activity log.
 inline std::int64_t with_metadata(const site::Volume& volume) {

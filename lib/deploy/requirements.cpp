@@ -25,7 +25,7 @@ public:
         if (lun.has_member(node_.name)) {
             drbd_version(subject, lun.mirror.drbd);
         }
-        if (!lun.has_replica_on(node_.name) || lun.converged()) {
+        if (!lun.has_replica_on(node_.name) || !lun.has_target()) {
             return;
         }
         if (lun.target.implementation == "tgt" && host_.lacks_tgt) {

@@ -56,4 +56,7 @@ std::vector<Step> service_steps(const site::Topology& topology, const Reports& r
 /// would not attach their disks with it.
 Status check_third_copies(const site::Topology& topology, const Reports& reports);
 
+/// What NODE has of LUN, according to both drbdadm and the disks. Never not_configured.
+Copy copy_on(const Reports& reports, const site::Lun& lun, const std::string& node);
+
 } // namespace twinsite::deploy

@@ -1,6 +1,7 @@
 #include <twinsite/base/text.hpp>
 #include <twinsite/operations/environment.hpp>
 #include <twinsite/operations/names.hpp>
+#include <twinsite/site/datastore.hpp>
 #include <twinsite/site/domain.hpp>
 
 #include <fmt/format.h>
@@ -79,6 +80,14 @@ tl::unexpected<Error> bad_request(std::string message) {
 Result<NamedDisk> find_disk(const site::Topology& topology, const std::string& name) {
     std::vector<std::string> known;
     for (const site::Lun& lun : topology.luns) {
+        if (lun.is_datastore() && name.starts_with(lun.name + "/")) {
+            const std::string file = name.substr(lun.name.size() + 1);
+            if (!site::is_image_name(file)) {
+                return bad_request(fmt::format("\"{}\" is not an image name such as {}/web.qcow2",
+                                               printable(name), lun.name));
+            }
+            return NamedDisk{&lun, &lun.volumes.front(), file};
+        }
         for (const site::Volume& volume : lun.volumes) {
             known.push_back(site::volume_name(lun, volume));
             const bool only_data =

@@ -1,5 +1,6 @@
 #include "lib/operations/disks/block_copy.hpp"
 
+#include "lib/operations/disks/datastore_images.hpp"
 #include "lib/operations/disks/switchover.hpp"
 #include "lib/operations/multipath/volumes.hpp"
 
@@ -66,6 +67,13 @@ Result<std::int64_t> copyable_bytes(Session& host, const site::Xml& domain,
 
 Status BlockCopy::prepare() {
     NodeSessions& nodes = nodes_.emplace(env_);
+    if (!to_.file.empty()) {
+        const auto allocated =
+            TRY(from_.file.empty() ? std::optional<std::int64_t>()
+                                   : image_allocation(env_, {from_.lun, from_.volume, from_.file}));
+        const std::int64_t replaced = TRY(image_allocation(env_, to_)).value_or(0);
+        return check_datastore_room(env_, to_, allocated.value_or(bytes_) - replaced);
+    }
     const auto replicas = TRY(replica_space(nodes, *to_.volume));
     if (from_.volume != nullptr && !to_.lun->converged() &&
         replicas.size() == to_.volume->replicas.size() &&
@@ -179,6 +187,7 @@ Status BlockCopy::run(Session& host, const site::Xml& disk, Session& guard) {
             !fits && fits.error().kind == ErrorKind::conflict) {
             return fail(fits.error());
         }
+        TRY(to_.file.empty() ? Status() : check_datastore_room(env_, to_, 0));
         TRY(guard.keep_alive());
         if (trimmed_ >= copied) {
             env_.clock.pause(copy_poll);

@@ -17,7 +17,7 @@ public:
         : env_(env)
         , domain_(std::move(domain))
         , from_(std::move(from))
-        , to_(to)
+        , to_(std::move(to))
         , bytes_(bytes) {}
 
     /// Comes first, and changes nothing. Error conflict: the destination lacks the space.

@@ -1,5 +1,8 @@
 #include "lib/operations/disks/image_writes.hpp"
 
+#include "lib/operations/disks/datastore_images.hpp"
+#include "lib/operations/disks/image_exports.hpp"
+
 #include <twinsite/base/tool_commands.hpp>
 #include <twinsite/operations/grants.hpp>
 #include <twinsite/site/ids.hpp>
@@ -51,6 +54,16 @@ Status ImageWrites::add(const backup::Image& image, const site::DomainDisk& disk
         return fail(ErrorKind::conflict,
                     fmt::format("{} is exported to {}; run \"twinsite volume unexport\" first",
                                 disk.place, client->initiator));
+    }
+    if (!disk.file.empty()) {
+        files_.emplace_back(image, disk);
+        return image_allocation(env_, {disk.lun, disk.volume, disk.file}).map([](const auto&) {});
+    }
+    if (disk.lun->is_datastore()) {
+        return fail(ErrorKind::conflict,
+                    fmt::format("datastore {0} cannot be overwritten as a whole; name a VM, or an "
+                                "image such as {0}/web.qcow2",
+                                disk.lun->name));
     }
     const auto live = TRY(read_cluster(env_));
     const std::string name = TRY(promoted_on(live.state, *disk.lun));
@@ -106,7 +119,30 @@ Status ImageWrites::check_estimates() const {
     return {};
 }
 
+Status ImageWrites::check_room_for_files() const {
+    std::map<const site::Lun*, std::int64_t> needed;
+    for (const auto& [image, disk] : files_) {
+        const NamedDisk to{disk.lun, disk.volume, disk.file};
+        std::int64_t growth = image.bytes - TRY(image_allocation(env_, to)).value_or(0);
+        const auto check = [&] {
+            return check_datastore_room(env_, to,
+                                        needed[to.lun] + std::max<std::int64_t>(growth, 0));
+        };
+        if (!check()) {
+            for (std::int64_t block = 0; block < image.blocks(); ++block) {
+                growth -= TRY(image.digest(block)) == backup::zero_block_digest()
+                              ? backup::block_size
+                              : 0;
+            }
+            TRY(check());
+        }
+        needed[to.lun] += std::max<std::int64_t>(growth, 0);
+    }
+    return {};
+}
+
 Status ImageWrites::check_space() {
+    TRY(check_room_for_files());
     if (check_estimates()) {
         return {};
     }
@@ -121,6 +157,11 @@ Status ImageWrites::check_space() {
 }
 
 Status ImageWrites::write() {
+    for (const auto& [image, disk] : files_) {
+        if (const Status written = write_image_file(env_, image, disk); !written) {
+            return fail(written.error().in("not finished, run it again"));
+        }
+    }
     for (const Write& write : writes_) {
         TRY(write.revokes_grants ? revoke_grants(env_, *write.lun, *write.volume) : Status());
         backup::MirrorTarget target = write.target;

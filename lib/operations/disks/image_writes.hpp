@@ -27,6 +27,7 @@ public:
     Status write();
 
 private:
+    [[nodiscard]] Status check_room_for_files() const;
     struct Write {
         backup::Image image;
         const site::Lun* lun = nullptr;
@@ -42,6 +43,7 @@ private:
     NodeSessions& nodes_;
     std::vector<backup::Snapshot> sources_;
     std::vector<Write> writes_;
+    std::vector<std::pair<backup::Image, site::DomainDisk>> files_; ///< on datastores
 };
 
 } // namespace twinsite::operations

@@ -1,5 +1,6 @@
 // A running guest's disk is copied to another volume by its qemu; switchover.hpp has the end.
 #include "lib/operations/disks/block_copy.hpp"
+#include "lib/operations/disks/datastore_images.hpp"
 #include "lib/operations/disks/storage.hpp"
 #include "lib/operations/disks/switchover.hpp"
 #include "lib/operations/multipath/volumes.hpp"
@@ -7,6 +8,7 @@
 
 #include <twinsite/base/text.hpp>
 #include <twinsite/operations/disks/space.hpp>
+#include <twinsite/operations/disks/unused.hpp>
 #include <twinsite/operations/edited_topology.hpp>
 #include <twinsite/operations/grants.hpp>
 #include <twinsite/operations/kept_hosts.hpp>
@@ -89,7 +91,11 @@ private:
         }
         const std::string to = destination();
         const auto exists = find_disk(topology_, to);
-        if (exists || to == how_.to) {
+        bool overwrites = exists.has_value();
+        if (exists && !exists->file.empty()) {
+            TRY(prove_unused(env_, topology_, {*exists}));
+            overwrites = TRY(image_allocation(env_, *exists)).has_value();
+        } else if (exists || to == how_.to) {
             const NamedDisk volume = TRY(exists);
             TRY(site::check_unused(topology_, *volume.lun, *volume.volume));
         }
@@ -101,10 +107,13 @@ private:
         } else {
             steps.append(TRY(plan(env_, AddVolumeRequest{to, (bytes + (1 << 20) - 1) >> 20})));
         }
+        steps.append(plan_login(disk->device));
         steps.add({.name = fmt::format("move disk {}:{} from {} to {}, {}", name_, disk->device,
                                        disk->place, to,
-                                       exists ? "overwriting its contents" : "a new volume"),
-                   .effect = exists ? Effect::destructive : Effect::change,
+                                       overwrites ? "overwriting its contents"
+                                       : exists   ? "a new image"
+                                                  : "a new volume"),
+                   .effect = overwrites ? Effect::destructive : Effect::change,
                    .run = [self = shared_from_this(), device = disk->device, to, bytes] {
                        return self->move(device, to, bytes);
                    }});
@@ -117,6 +126,19 @@ private:
         return steps;
     }
 
+    /// A disk that becomes a network disk needs the CHAP password of its new LUN in libvirt.
+    Plan plan_login(const std::string& device) const {
+        const site::Lun* lun = topology_.lun(how_.to.substr(0, how_.to.find('/')));
+        site::Xml moved = domain_;
+        site::Xml* disk = site::disk_called(moved, device);
+        if (lun == nullptr || !lun->has_target() || disk == nullptr ||
+            disk->get("type") == "network") {
+            return {};
+        }
+        *disk = site::moved_disk(*disk, {}, *lun, lun->volumes.front());
+        return plan_chap_secrets(env_, topology_, {{*vm_, moved}});
+    }
+
     Status read_files() {
         topology_ = TRY(load_topology(env_));
         vm_ = TRY(find_vm(topology_, name_));
@@ -124,15 +146,16 @@ private:
         return {};
     }
 
-    /// Of a LUN with volumes, that which is called like the VM.
+    /// Of a LUN with volumes or images, that which is called like the VM.
     [[nodiscard]] std::string destination() const {
         const auto lun = std::ranges::find(topology_.luns, how_.to, &site::Lun::name);
-        if (lun == topology_.luns.end() || !lun->has_named_volumes()) {
+        if (lun == topology_.luns.end() || !(lun->has_named_volumes() || lun->is_datastore())) {
             return how_.to;
         }
         const auto disk = site::choose_disk(topology_, domain_, which_);
         const bool several = disk && site::domain_disks(topology_, domain_).size() > 1;
-        return fmt::format("{}/{}{}", how_.to, name_, several ? "-" + disk->device : "");
+        return fmt::format("{}/{}{}{}", how_.to, name_, several ? "-" + disk->device : "",
+                           lun->is_datastore() ? ".qcow2" : "");
     }
 
     /// qemu copies only between disks of exactly one size.
@@ -170,18 +193,19 @@ private:
     Status move(const std::string& device, const std::string& destination, std::int64_t bytes) {
         TRY(read_files());
         const NamedDisk to = TRY(find_unused(env_, topology_, destination));
-        auto plan =
-            TRY(site::plan_disk_move(topology_, *vm_, domain_, device, *to.lun, *to.volume));
+        auto plan = TRY(
+            site::plan_disk_move(topology_, *vm_, domain_, device, *to.lun, *to.volume, to.file));
         if (plan.home != vm_->home) { // it may not fit there
             const auto edit = [&](const std::string& text) {
                 return with_moved_disk(text, *vm_, plan);
             };
             TRY(edit_topology(env_, keeping_hosts(env_, edit)).map([](const EditedTopology&) {}));
         }
-        plan.slice = TRY(slice_for(to, bytes));
+        plan.slice = TRY(to.file.empty() ? slice_for(to, bytes) : 0);
         const site::DomainDisk from = TRY(site::choose_disk(topology_, domain_, device));
         BlockCopy copy(env_, domain_, from, to, bytes);
         TRY(copy.prepare());
+        TRY(to.file.empty() ? Status() : create_image(env_, to, bytes));
         plan.host = TRY(find_host());
         const bool multipath =
             to.lun->multipath() || (from.lun != nullptr && from.lun->multipath());

@@ -1,5 +1,6 @@
 #include "lib/operations/disks/storage.hpp"
 
+#include "lib/operations/disks/datastore_images.hpp"
 #include "lib/operations/disks/image_writes.hpp"
 
 #include <twinsite/base/file.hpp>
@@ -57,7 +58,7 @@ Result<Locks> disk_locks(Environment& env, const std::string& subject,
     std::set<std::string> objects;
     for (const std::string& name : volumes) {
         const NamedDisk disk = TRY(find_disk(topology, name));
-        objects.insert("volume:" + site::volume_name(*disk.lun, *disk.volume));
+        objects.insert("volume:" + name_of(disk));
     }
     const Subject found = TRY(volumes.empty() ? find_subject(topology, subject) : Subject());
     for (const Subject::User& user : found.users) {
@@ -108,6 +109,7 @@ Result<Snapshots> Storage::list(const std::string& key) {
 
 Status Storage::remove(const Snapshots& snapshots) {
     TRY(backup::check_supported(snapshots));
+    TRY(exports_.close());
     for (const Snapshot& snapshot : snapshots) {
         env_.reporter.activity(snapshot.node, "remove " + snapshot.path);
         Session* node = TRY(nodes_.open(snapshot.node));
@@ -204,10 +206,11 @@ Result<Snapshots> Storage::take(const Subject& subject, const std::string& name,
     std::vector<std::function<Status()>> steps;
     const std::int64_t time = env_.unix_time_ms() / 1000;
     for (const site::DomainDisk& disk : subject.disks) {
-        if (std::ranges::count(taken, disk.place, &Snapshot::volume) > 0) {
+        const std::string volume = site::volume_name(*disk.lun, *disk.volume);
+        if (std::ranges::count(taken, volume, &Snapshot::volume) > 0) {
             continue;
         }
-        Snapshot snapshot{subject.key, name, time, disk.place};
+        Snapshot snapshot{subject.key, name, time, volume};
         snapshot.node = TRY(node_for(disk));
         Session* node = TRY(nodes_.open(snapshot.node));
         snapshot.bytes = TRY(size_of(*node, *disk.volume));
@@ -247,6 +250,7 @@ Status Storage::watch() {
 }
 
 Status Storage::keep(const Snapshots& snapshots) {
+    TRY(exports_.close());
     for (const Snapshot& snapshot : snapshots) {
         Session* node = TRY(nodes_.open(snapshot.node));
         listings_.erase(snapshot.node);
@@ -260,6 +264,7 @@ Status Storage::keep(const Snapshots& snapshots) {
 }
 
 Status Storage::discard() {
+    exports_ = {}; // the sessions undo them first
     for (const auto& [lun, copy] : copies_) {
         env_.reporter.activity(copy.node, "remove the snapshot of " + lun->name);
         Session* node = TRY(nodes_.open(copy.node));
@@ -269,10 +274,16 @@ Status Storage::discard() {
     return {};
 }
 
+Result<ExportedImage> Storage::exported(const Snapshot& snapshot, const site::DomainDisk& disk) {
+    Session* node = TRY(nodes_.open(snapshot.node));
+    return exports_.in_snapshot(*node, snapshot.path, disk);
+}
+
 Result<Images> Storage::images(const Subject& subject, const Snapshots& snapshots) {
     Images all;
     for (const site::DomainDisk& disk : subject.disks) {
-        const auto snapshot = std::ranges::find(snapshots, disk.place, &Snapshot::volume);
+        const auto snapshot = std::ranges::find(
+            snapshots, site::volume_name(*disk.lun, *disk.volume), &Snapshot::volume);
         if (snapshot == snapshots.end() || disk.offset + disk.bytes > snapshot->bytes) {
             TRY(all_answered());
             return fail(ErrorKind::conflict,
@@ -282,6 +293,10 @@ Result<Images> Storage::images(const Subject& subject, const Snapshots& snapshot
         Session* node = TRY(nodes_.open(snapshot->node));
         auto image = backup::image_of({node, snapshot->path, disk.offset}, disk.device,
                                       disk.bytes > 0 ? disk.bytes : snapshot->bytes);
+        if (!disk.file.empty()) {
+            const ExportedImage raw = TRY(exported(*snapshot, disk));
+            image = backup::image_of(raw.device, disk.device, raw.bytes);
+        }
         for (auto* access : {&image.digest, &image.read}) {
             *access = [this, plain = *access](std::int64_t block) -> Result<std::string> {
                 TRY(watch());
@@ -342,7 +357,7 @@ Status Storage::fill(const std::vector<std::string>& volumes, const Images& imag
     std::vector<NamedDisk> disks;
     for (std::size_t i = 0; i < images.size(); ++i) {
         const NamedDisk to = TRY(find_unused(env_, topology_, volumes[i]));
-        TRY(writes.add(images[i], {{}, volumes[i], to.lun, to.volume}));
+        TRY(writes.add(images[i], {{}, volumes[i], to.lun, to.volume, 0, 0, to.file}));
         disks.push_back(to);
     }
     if (!yes) {

@@ -1,6 +1,8 @@
 // The storage nodes: snapshots below the copies of the mirrors, and writing through the mirrors.
 #pragma once
 
+#include "lib/operations/disks/image_exports.hpp"
+
 #include <twinsite/backup/blocks.hpp>
 #include <twinsite/backup/snapshot.hpp>
 #include <twinsite/operations/backups.hpp>
@@ -54,6 +56,9 @@ public:
     /// is promoted: its disks are then needed for the guests.
     Result<Images> images(const Subject& subject, const Snapshots& snapshots);
 
+    /// DISK, an image file, as SNAPSHOT has it. Valid until a snapshot is removed or kept.
+    Result<ExportedImage> exported(const backup::Snapshot& snapshot, const site::DomainDisk& disk);
+
     /// Overwrites the disks of SUBJECT, whose VMs have to be stopped. Once it has begun, they do
     /// not start until it has been done to its end. Without YES it is only checked. SOURCES: of a
     /// rollback, the snapshots behind IMAGES.
@@ -73,6 +78,7 @@ private:
     const site::Topology& topology_;
     std::string consistency_;
     NodeSessions nodes_;
+    ImageExports exports_;
     std::map<const site::Lun*, backup::Copy> copies_; ///< that take() has chosen, as they were then
     std::map<std::string, std::string> listings_;
     TimePoint next_look_;

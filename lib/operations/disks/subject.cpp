@@ -24,6 +24,11 @@ Result<Disks> disks_of_vm(const site::Topology& topology, const std::string& nam
                         fmt::format("{} of {} is {}, which is not on any of its LUNs", disk.device,
                                     name, disk.place));
         }
+        if (!disk.file.empty() && disk.bytes > 0) {
+            return fail(ErrorKind::conflict,
+                        fmt::format("{} of {} is a slice of an image file, which is not supported",
+                                    disk.device, name));
+        }
     }
     return disks;
 }

@@ -1,5 +1,7 @@
 #include "lib/operations/disks/switchover.hpp"
 
+#include "lib/operations/disks/datastore_images.hpp"
+
 #include <twinsite/base/file.hpp>
 #include <twinsite/base/text.hpp>
 #include <twinsite/base/tool_commands.hpp>
@@ -90,8 +92,8 @@ Status record_in_domain(const Environment& env, const site::Topology& topology, 
     }
     const NamedDisk to = TRY(find_disk(topology, move.to));
     site::Xml domain = TRY(before.and_then(cluster::parse_xml));
-    if (std::ranges::count(site::domain_disks(topology, domain), to.volume,
-                           &site::DomainDisk::volume) > 0) {
+    if (std::ranges::count(site::domain_disks(topology, domain), name_of(to),
+                           &site::DomainDisk::place) > 0) {
         return {};
     }
     site::Xml* disk = site::disk_called(domain, move.device);

@@ -1,3 +1,5 @@
+#include "lib/operations/disks/datastore_images.hpp"
+
 #include <twinsite/backup/snapshot.hpp>
 #include <twinsite/base/text.hpp>
 #include <twinsite/config/topology_file.hpp>
@@ -77,7 +79,7 @@ Status check_unassigned_on(Session& node, const Subject& subject) {
     for (const site::DomainDisk& disk : subject.disks) {
         const auto same = find_disk(theirs, disk.place);
         for (const site::Vm& vm : theirs.vms) {
-            if (same && vm.uses(*same->lun, *same->volume)) {
+            if (same && disk.file.empty() && vm.uses(*same->lun, *same->volume)) {
                 return fail(ErrorKind::conflict,
                             fmt::format("{} belongs to {} according to the topology on {}; run "
                                         "\"twinsite sync\" on the node with the current topology",
@@ -104,6 +106,20 @@ Status check_idle_everywhere(NodeSessions& nodes, const site::Topology& topology
         }
         if (there != nullptr && subject.users.empty() && node.name != nodes.env().node) {
             TRY(check_unassigned_on(*there, subject));
+        }
+    }
+    return {};
+}
+
+/// The topology does not say which images of a datastore a VM has.
+Status check_in_no_domain(const site::Topology& topology, const NamedDisk& image) {
+    const std::string name = name_of(image);
+    for (const site::Vm& vm : topology.vms) {
+        const site::Xml domain =
+            TRY(vm.uses(*image.lun, *image.volume) ? read_domain(vm) : site::Xml());
+        if (std::ranges::count(site::domain_disks(topology, domain), name,
+                               &site::DomainDisk::place) > 0) {
+            return fail(ErrorKind::conflict, fmt::format("{} is a disk of {}", name, vm.name));
         }
     }
     return {};
@@ -139,9 +155,9 @@ Status prove_unused(Environment& env, const site::Topology& topology,
                     const std::vector<NamedDisk>& disks) {
     Subject subject;
     for (const NamedDisk& disk : disks) {
-        TRY(site::check_unused(topology, *disk.lun, *disk.volume));
-        subject.disks.push_back(
-            {{}, site::volume_name(*disk.lun, *disk.volume), disk.lun, disk.volume});
+        TRY(disk.file.empty() ? site::check_unused(topology, *disk.lun, *disk.volume)
+                              : check_in_no_domain(topology, disk));
+        subject.disks.push_back({{}, name_of(disk), disk.lun, disk.volume, 0, 0, disk.file});
     }
     NodeSessions nodes(env);
     return prove_stopped(nodes, topology, subject);

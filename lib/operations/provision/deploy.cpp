@@ -87,7 +87,7 @@ private:
         if (!machines_.all_reachable()) {
             return {}; // the preflight fails
         }
-        for (const auto feature : {plan_multipath_hosts}) {
+        for (const auto feature : {plan_datastore_hosts, plan_multipath_hosts}) {
             setup_.append(TRY(feature(machines_)));
         }
         return {};

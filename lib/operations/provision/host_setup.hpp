@@ -15,6 +15,7 @@ struct HostSetup {
     }
 };
 
+Result<HostSetup> plan_datastore_hosts(Machines& machines);
 Result<HostSetup> plan_multipath_hosts(Machines& machines);
 
 } // namespace twinsite::operations

@@ -9,6 +9,7 @@
 #include <twinsite/operations/grants.hpp>
 #include <twinsite/operations/live.hpp>
 #include <twinsite/process/watched.hpp>
+#include <twinsite/site/datastore.hpp>
 #include <twinsite/site/domain.hpp>
 #include <twinsite/site/domain_edit.hpp>
 
@@ -162,8 +163,8 @@ Result<process::Command> volume_command(const std::vector<std::string>& options,
     }
     argv.emplace_back("--");
     argv.insert(argv.end(), sources.begin(), sources.end());
-    argv.push_back(disk.lun->converged() ? disk.volume->device
-                                         : "json:" + Json{{"file", file}}.dump());
+    argv.push_back(!disk.lun->has_target() ? volume_location(disk)
+                                           : "json:" + Json{{"file", file}}.dump());
     return command;
 }
 
@@ -219,11 +220,14 @@ Status check_image_fits(const SourceImage& image, const NamedDisk& disk, std::in
     return fail(ErrorKind::conflict,
                 fmt::format("{} ({} MiB) is smaller than the image {} ({}); use a larger "
                             "--disk-size, or grow the volume if it exists",
-                            site::volume_name(*disk.lun, *disk.volume), capacity >> 20,
+                            site::disk_name(*disk.lun, *disk.volume, disk.file), capacity >> 20,
                             one_line(image.path), in_mib(image.bytes)));
 }
 
 std::string volume_location(const NamedDisk& disk) {
+    if (!disk.file.empty()) {
+        return site::image_path(*disk.lun, disk.file);
+    }
     if (disk.lun->converged()) {
         return disk.volume->device;
     }
@@ -253,8 +257,9 @@ Result<std::int64_t> probe_volume(Environment& env, const NamedDisk& disk, const
 Status write_image(Environment& env, const SourceImage& image, const NamedDisk& disk,
                    const std::string& vm, bool is_zero) {
     // With its default cache mode, qemu-img would never flush the target.
-    std::vector<std::string> convert{"convert", "-p", "-n",         "-W", "-t",
-                                     "none",    "-f", image.format, "-O", "raw"};
+    std::vector<std::string> convert{
+        "convert", "-p", "-n",         "-W", "-t",
+        "none",    "-f", image.format, "-O", disk.file.empty() ? "raw" : "qcow2"};
     if (is_zero) {
         convert.emplace_back("--target-is-zero");
     }

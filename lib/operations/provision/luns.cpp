@@ -1,4 +1,5 @@
 // Adds or grows a LUN or a volume while the others stay online.
+#include "lib/operations/disks/datastore_images.hpp"
 #include "lib/operations/multipath/volumes.hpp"
 #include "lib/operations/provision/stages.hpp"
 
@@ -89,6 +90,9 @@ Status grow_disk(Environment& env, const site::Topology& topology, const std::st
     machines.look(Machines::Scope::storage);
     TRY(machines.all_reachable());
     const std::int64_t bytes = TRY(grow_mirror(machines, topology, disk));
+    if (disk.lun->is_datastore()) {
+        return grow_file_system(env, disk);
+    }
     TRY(resize_multipath_volume(env, topology, disk, bytes));
     if (topology.xen()) { // libvirt's driver has no blockresize
         env.reporter.note("A running Xen guest may need a restart to see the new size.");
@@ -167,6 +171,9 @@ Result<Plan> plan(Environment& env, const AddLunRequest& request) {
 Result<Plan> plan(Environment& env, const GrowRequest& request) {
     const site::Topology topology = TRY(load_topology(env));
     const NamedDisk old = TRY(find_disk(topology, request.name));
+    if (!old.file.empty()) {
+        return plan_image_growth(env, topology, old, request.size_mib << 20);
+    }
     TRY(check_not_grant_volume(old));
     if (request.size_mib < old.volume->size_mib) {
         return fail(ErrorKind::conflict, fmt::format("{} has {} MiB, and cannot be shrunk",

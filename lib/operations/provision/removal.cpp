@@ -66,6 +66,9 @@ Result<Plan> plan_data_deletion(Environment& env, const std::shared_ptr<site::To
 Status check_volume_removable(const site::Topology& topology, const NamedDisk& disk,
                               const std::string& name) {
     const site::Lun& lun = *disk.lun;
+    if (!disk.file.empty()) {
+        return bad_request(name + " is an image file; delete it with rm once no VM uses it");
+    }
     if (lun.volumes.size() == 1) {
         return fail(ErrorKind::conflict,
                     fmt::format("{0} is the only disk of {1}: \"twinsite lun remove {1}\"", name,

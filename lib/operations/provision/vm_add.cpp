@@ -1,5 +1,6 @@
 // `vm add`: check, create the volume, import the image, and only then define the VM. Until that
 // step, neither the topology nor the cluster has a VM that could start on a partial disk.
+#include "lib/operations/disks/datastore_images.hpp"
 #include "lib/operations/provision/vm_design.hpp"
 
 #include <twinsite/base/text.hpp>
@@ -77,7 +78,7 @@ Status check_vm_volumes(Environment& env, const VmDesign& design) {
     const site::Topology& topology = design.storage.topology;
     for (const site::DomainDisk& disk : site::domain_disks(topology, design.guest.domain)) {
         const auto own = std::ranges::find(design.disks, disk.place, &DesignedDisk::name);
-        if (disk.volume != nullptr &&
+        if (disk.volume != nullptr && disk.file.empty() &&
             (own == design.disks.end() ||
              (own->volume == DesignedDisk::Volume::existing && !own->image))) {
             TRY(check_no_partial_image(env, topology, disk.place));
@@ -86,7 +87,7 @@ Status check_vm_volumes(Environment& env, const VmDesign& design) {
     std::int64_t data_bytes = 0;
     for (const DesignedDisk& each : design.disks) {
         data_bytes += each.image ? each.image->data_bytes : 0;
-        TRY(check_vm_volume(env, design, each, data_bytes));
+        TRY(each.on_datastore ? Status() : check_vm_volume(env, design, each, data_bytes));
     }
     return {};
 }
@@ -115,7 +116,7 @@ Result<Plan> plan_vm_storage(Environment& env, const VmDesign& design) {
         TRY(plan_nodes(env, design.storage, {{}, design.add_volumes, {design.guest}})).plan;
     std::vector<std::string> exported;
     for (const DesignedDisk& each : design.disks) {
-        if (each.volume != DesignedDisk::Volume::existing) {
+        if (each.volume != DesignedDisk::Volume::existing && !each.on_datastore) {
             const NamedDisk disk = TRY(find_disk(design.storage.topology, each.name));
             env.reporter.note(
                 fmt::format("New volume {}: {} MiB", each.name, disk.volume->size_mib));
@@ -127,7 +128,7 @@ Result<Plan> plan_vm_storage(Environment& env, const VmDesign& design) {
         result.steps.back().name = "export " + join(exported, ", ");
     }
     for (const DesignedDisk& each : design.disks) {
-        if (!each.image) {
+        if (!each.image || each.on_datastore) {
             continue;
         }
         const bool is_new = each.volume == DesignedDisk::Volume::to_create;
@@ -146,12 +147,43 @@ Result<Plan> plan_vm_storage(Environment& env, const VmDesign& design) {
     return result;
 }
 
+/// IS_CLONE: an earlier step may have yet to write an image that counts as existing.
+Result<Plan> plan_image_files(Environment& env, const VmDesign& design, bool is_clone) {
+    const site::Topology& topology = design.storage.topology;
+    Plan result;
+    std::int64_t data_bytes = 0;
+    for (const site::DomainDisk& disk : site::domain_disks(topology, design.guest.domain)) {
+        if (disk.file.empty()) {
+            continue;
+        }
+        const NamedDisk file{disk.lun, disk.volume, disk.file};
+        const auto own = std::ranges::find(design.disks, disk.place, &DesignedDisk::name);
+        if (own == design.disks.end() || own->file_bytes == 0) {
+            TRY(is_clone ? Status() : image_capacity(env, file, disk.format).map([](auto) {}));
+            result.add(adoption_step(env, file, disk.format));
+            continue;
+        }
+        const auto import = [&env, source = own->image,
+                             vm = design.guest.vm.name](const NamedDisk& to) {
+            return source ? write_image(env, *source, to, vm, true) : Status();
+        };
+        Plan creation = TRY(plan_new_image(env, file, own->file_bytes, import));
+        if (const auto& source = own->image; source && !creation.steps.empty()) {
+            creation.steps.front().name += " from " + one_line(source->path);
+            data_bytes += source->data_bytes;
+            TRY(check_datastore_room(env, file, data_bytes));
+        }
+        result.append(std::move(creation));
+    }
+    return result;
+}
+
 /// Writes the files on this host, from where they are distributed.
 Step definition_step(Environment& env, const VmDesign& design, const Edit& add_vm) {
     Step step = commit_step(env, "define VM " + design.guest.vm.name, add_vm);
     step.run = [&env, design, commit = step.run]() -> Status {
         for (const DesignedDisk& each : design.disks) {
-            TRY(set_import_marker(env, design, each, false));
+            TRY(each.on_datastore ? Status() : set_import_marker(env, design, each, false));
         }
         deploy::Errand request;
         for (const auto& [path, content] : design.files) {
@@ -223,6 +255,7 @@ Result<Plan> plan(Environment& env, const AddVmRequest& request) {
                                   vm.cpus > 1 ? "s" : ""));
     TRY(check_host_capabilities(env, topology, request, design->guest.domain));
     Plan result = TRY(plan_vm_storage(env, *design));
+    result.append(TRY(plan_image_files(env, *design, !request.like.empty())));
     if (const auto findings = check_host_cpus(env, topology, {design->guest})) {
         report_advice(env, *findings);
     } else {

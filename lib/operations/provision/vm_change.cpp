@@ -1,6 +1,8 @@
 // Turns the options of `vm set` into a new domain XML. On a resumed run, it may already have them.
 #include "lib/operations/provision/vm_change.hpp"
 
+#include "lib/operations/disks/datastore_images.hpp"
+
 #include <twinsite/base/text.hpp>
 #include <twinsite/site/domain.hpp>
 #include <twinsite/site/domain_edit.hpp>
@@ -70,15 +72,19 @@ public:
     Status add_disk(const std::string& word) {
         const bool is_size =
             word.find_first_of("0123456789") == 0 && !find_disk(change_.storage, word);
-        const std::string name = is_size ? TRY(create_volume(word)) : choose(word);
+        const bool is_file =
+            datastore_of(change_.storage, is_size ? change_.vm.luns.front() : word) != nullptr;
+        const std::string name = TRY(is_file   ? (is_size ? create_file(word) : existing_file(word))
+                                     : is_size ? create_volume(word)
+                                               : choose(word));
         const NamedDisk disk = TRY(find_disk(change_.storage, name));
-        const std::string place = site::volume_name(*disk.lun, *disk.volume);
+        const std::string place = name_of(disk);
         TRY(check_attachable(disk, place));
-        const auto present = site::whole_disks_on(*disk.lun, *disk.volume, domain_);
+        auto present = site::domain_disks(change_.storage, domain_);
+        std::erase_if(present, [&](auto& each) { return each.place != place || each.bytes > 0; });
         const std::string device =
-            present.empty()
-                ? site::add_disk(domain_, change_.live, change_.storage, *disk.lun, *disk.volume)
-                : present.front();
+            present.empty() ? add_named_disk(domain_, change_.live, change_.storage, disk)
+                            : present.front().device;
         const auto open = site::domain_disks(change_.storage, change_.live);
         if (std::ranges::any_of(
                 open, [&](auto& each) { return each.place == place && each.device != device; })) {
@@ -143,6 +149,7 @@ public:
         TRY(check_drive(drive));
         change_.isos.push_back(
             TRY(or_bad_request(inspect_iso(env_, word.substr(named ? end + 1 : 0)))));
+        use_in_place(change_.isos.back(), change_.storage, change_.vm.luns);
         site::set_medium(domain_, drive, change_.isos.back().path);
         return claim("cdrom", drive);
     }
@@ -216,6 +223,36 @@ private:
         return name;
     }
 
+    Result<std::string> create_file(const std::string& size) {
+        const std::int64_t mib = TRY(or_bad_request(parse_disk_mib(size)));
+        std::string name;
+        for (int number = 2; name.empty(); ++number) {
+            name =
+                additional_volume_name(change_.vm.luns.front(), change_.vm.name, number) + ".qcow2";
+            const NamedDisk candidate = TRY(find_disk(change_.storage, name));
+            if (std::ranges::count(change_.attached, name) > 0 ||
+                TRY(image_allocation(env_, candidate))) {
+                name.clear();
+            }
+        }
+        name = choose(name);
+        const NamedDisk image = TRY(find_disk(change_.storage, name));
+        change_.image_files.append(TRY(plan_new_image(env_, image, mib << 20)));
+        return name;
+    }
+
+    /// admit_domain() refuses an image that another VM has.
+    Result<std::string> existing_file(const std::string& name) {
+        const NamedDisk image = TRY(find_disk(change_.storage, name));
+        if (image.file.empty()) {
+            return bad_request(
+                fmt::format("{0} is a datastore; name an image, such as {0}/data.qcow2", name));
+        }
+        TRY(image_capacity(env_, image).map([](std::int64_t) {}));
+        change_.image_files.add(adoption_step(env_, image));
+        return choose(name);
+    }
+
     Status check_attachable(const NamedDisk& disk, const std::string& place) {
         TRY(check_not_grant_volume(disk));
         if (std::ranges::count(change_.detached, place) > 0) {
@@ -226,7 +263,7 @@ private:
                         place + " is open to external initiators; add it to the domain XML as "
                                 "<shareable/>");
         }
-        if (std::ranges::count(change_.new_volumes, place) > 0) {
+        if (!disk.file.empty() || std::ranges::count(change_.new_volumes, place) > 0) {
             return {};
         }
         if (!change_.vm.uses(*disk.lun, *disk.volume)) {

@@ -1,8 +1,11 @@
 #include "lib/operations/provision/vm_design.hpp"
 
+#include "lib/operations/disks/datastore_images.hpp"
+
 #include <twinsite/base/file.hpp>
 #include <twinsite/base/text.hpp>
 #include <twinsite/operations/disks/guests.hpp>
+#include <twinsite/site/datastore.hpp>
 #include <twinsite/site/disk_move.hpp>
 #include <twinsite/site/domain.hpp>
 #include <twinsite/site/domain_edit.hpp>
@@ -31,12 +34,29 @@ Result<Edit> adding_vm_volume(const site::Topology& topology, const std::string&
     });
 }
 
+/// Without a file, DISK stands for the images that the given domain XML has on that datastore.
+Status design_image_file(VmDesign& design, DesignedDisk disk, std::int64_t size_mib) {
+    const NamedDisk file = TRY(find_disk(design.storage.topology, disk.name));
+    disk.on_datastore = true;
+    disk.file_bytes = size_mib == 0 && disk.image ? disk.image->bytes : size_mib << 20;
+    if (disk.file_bytes > 0) {
+        disk.volume = DesignedDisk::Volume::to_create;
+    }
+    TRY(disk.image ? check_image_fits(*disk.image, file, disk.file_bytes) : Status());
+    design.disks.push_back(std::move(disk));
+    return {};
+}
+
 Status design_vm_disk(Environment& env, VmDesign& design, const std::string& name,
                       const AdditionalDisk& contents, bool is_new) {
     const site::Topology& topology = design.storage.topology;
     DesignedDisk disk{name};
     if (!contents.image.empty()) {
         disk.image = TRY(inspect_image(env, contents.image));
+    }
+    if (datastore_of(topology, name) != nullptr) {
+        design.storage = TRY(edit_topology(env, design.add_volumes));
+        return design_image_file(design, std::move(disk), contents.size_mib);
     }
     if (const auto found = find_disk(topology, name)) {
         TRY(check_not_grant_volume(*found));
@@ -71,10 +91,12 @@ Status design_vm_disk(Environment& env, VmDesign& design, const std::string& nam
 Status design_vm_disks(Environment& env, VmDesign& design, const site::Topology& topology,
                        const AddVmRequest& add) {
     design.storage.topology = topology;
-    const std::string first =
-        add.site.empty()
-            ? add.vm.luns.front()
-            : TRY(lun_for_new_volumes(topology, add.site, add.site)) + "/" + add.vm.name;
+    std::string first = add.site.empty() ? add.vm.luns.front()
+                                         : TRY(lun_for_new_volumes(topology, add.site, add.site)) +
+                                               "/" + add.vm.name;
+    if (add.vm.config.empty() || !add.image.empty() || add.disk_mib > 0) {
+        first = with_default_image(topology, first, add.vm.name);
+    }
     TRY(design_vm_disk(env, design, first, {add.image, add.disk_mib},
                        !add.site.empty() || add.disk_mib > 0));
     std::vector<AdditionalDisk> more = add.more_disks;
@@ -85,8 +107,9 @@ Status design_vm_disks(Environment& env, VmDesign& design, const site::Topology&
     const std::string lun = first.substr(0, first.find('/'));
     int number = 1;
     for (const AdditionalDisk& disk : more) {
-        TRY(design_vm_disk(env, design, additional_volume_name(lun, add.vm.name, ++number), disk,
-                           true));
+        const std::string name = additional_volume_name(lun, add.vm.name, ++number) +
+                                 (design.disks.front().on_datastore ? ".qcow2" : "");
+        TRY(design_vm_disk(env, design, name, disk, true));
     }
     return {};
 }
@@ -98,12 +121,15 @@ Status attach_additional_disks(const VmDesign& design, site::Xml& domain) {
         const NamedDisk disk = TRY(find_disk(topology, each.name));
         auto foreign = site::domain_disks(topology, domain);
         std::erase_if(foreign, [](const site::DomainDisk& one) { return one.volume != nullptr; });
-        if (each.image && !foreign.empty()) {
+        if (each.image && !foreign.empty() && each.on_datastore) {
+            site::set_image_source(*site::disk_called(domain, foreign.front().device), *disk.lun,
+                                   disk.file);
+        } else if (each.image && !foreign.empty()) {
             site::set_source(*site::disk_called(domain, foreign.front().device), *disk.lun,
                              *disk.volume);
             site::attach_volume(domain, *disk.lun, *disk.volume);
         } else {
-            site::add_disk(domain, {}, topology, *disk.lun, *disk.volume);
+            add_named_disk(domain, {}, topology, disk);
         }
     }
     return {};
@@ -182,7 +208,12 @@ Status design_vm_domain(Environment& env, VmDesign& design, const AddVmRequest& 
             domain = site::domain_like(
                 domain, {name, *disk.lun, *disk.volume, add.memory_mib, add.cpus}, system_random);
         }
-        if (new_contents || add.like.empty()) { // a clone keeps the format of the original
+        // The clone of a volume keeps its format; that of an image file is raw guest data.
+        const auto originals = site::domain_disks(topology, file.domain);
+        if (first.on_datastore) {
+            site::attach_image(domain, *disk.lun, disk.file);
+        } else if (new_contents || add.like.empty() ||
+                   (!originals.empty() && !originals.front().file.empty())) {
             site::attach_volume(domain, *disk.lun, *disk.volume);
         }
     }
@@ -212,6 +243,13 @@ Result<site::Vm> topology_entry_for(const VmDesign& design, const AddVmRequest& 
     for (const DesignedDisk& disk : std::span(design.disks).subspan(1)) {
         entry.luns.front() = design.disks.front().name; // no longer the LUN's only volume
         entry.luns.push_back(disk.name);
+    }
+    std::set<std::string> datastores;
+    for (const std::string& name : std::exchange(entry.luns, {})) {
+        const site::Lun* datastore = datastore_of(topology, name);
+        if (datastore == nullptr || datastores.insert(datastore->name).second) {
+            entry.luns.push_back(topology_entry_of(topology, name));
+        }
     }
     site::Vm vm = TRY(site::new_vm(topology, entry, design.guest.domain));
     if (add.vm.config.empty() || add.max_cpus > 0) {
@@ -255,6 +293,15 @@ Result<std::string> lun_for_new_volumes(const site::Topology& topology, const st
     return best;
 }
 
+std::string add_named_disk(site::Xml& domain, const site::Xml& live, const site::Topology& topology,
+                           const NamedDisk& disk) {
+    std::string device = site::add_disk(domain, live, topology, *disk.lun, *disk.volume);
+    if (!disk.file.empty()) {
+        site::set_image_source(*site::disk_called(domain, device), *disk.lun, disk.file);
+    }
+    return device;
+}
+
 std::string additional_volume_name(const std::string& lun, const std::string& vm, int number) {
     return fmt::format("{}/{}-{}", lun, vm, number);
 }
@@ -289,6 +336,7 @@ Result<VmDesign> design_vm(Environment& env, const site::Topology& topology,
     TRY(design_vm_disks(env, design, topology, add));
     for (const std::string& file : add.cdroms) {
         design.isos.push_back(TRY(inspect_iso(env, file)));
+        use_in_place(design.isos.back(), topology, add.vm.luns);
     }
     TRY(design_vm_domain(env, design, add));
     design.guest.vm = TRY(topology_entry_for(design, add));

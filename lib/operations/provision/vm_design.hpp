@@ -12,9 +12,11 @@ namespace twinsite::operations {
 struct DesignedDisk {
     enum class Volume { existing, to_create, from_interrupted_run };
 
-    std::string name; ///< LUN or LUN/VOLUME
+    std::string name; ///< LUN, LUN/VOLUME or DATASTORE/FILE
     Volume volume = Volume::existing;
     std::optional<SourceImage> image{};
+    bool on_datastore = false;
+    std::int64_t file_bytes = 0; ///< the capacity of a new image file
 };
 
 struct VmDesign {
@@ -36,6 +38,9 @@ Status check_designed_vm(Environment& env, const VmDesign& design);
 /// PREFERRED, otherwise the first LUN of the site HOME that can take another volume.
 Result<std::string> lun_for_new_volumes(const site::Topology& topology, const std::string& home,
                                         const std::string& preferred);
+/// Returns the name of the new device.
+std::string add_named_disk(site::Xml& domain, const site::Xml& live, const site::Topology& topology,
+                           const NamedDisk& disk);
 /// "red/web-2".
 std::string additional_volume_name(const std::string& lun, const std::string& vm, int number);
 /// Of a size such as "40G".

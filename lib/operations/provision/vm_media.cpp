@@ -1,8 +1,11 @@
 #include "lib/operations/provision/vm_media.hpp"
 
+#include "lib/operations/disks/datastore_images.hpp"
+
 #include <twinsite/base/text.hpp>
 #include <twinsite/operations/disks/guests.hpp>
 #include <twinsite/operations/domains.hpp>
+#include <twinsite/site/datastore.hpp>
 #include <twinsite/site/hardware.hpp>
 
 #include <fmt/format.h>
@@ -137,13 +140,24 @@ Result<IsoImage> inspect_iso(Environment& env, const std::string& file) {
         [&](const Error& error) { return error.in("cannot insert " + one_line(file)); });
 }
 
+void use_in_place(IsoImage& image, const site::Topology& topology,
+                  const std::vector<std::string>& disks) {
+    for (const std::string& disk : disks) {
+        const site::Lun* lun = datastore_of(topology, disk);
+        if (const auto file = lun == nullptr ? "" : site::image_on(*lun, image.source);
+            !file.empty()) {
+            image.path = site::image_path(*lun, file);
+        }
+    }
+}
+
 Result<Plan> plan_iso_copies(Environment& env, const site::Topology& topology,
                              const std::vector<IsoImage>& images) {
     Plan result;
     for (const site::Node& node : topology.nodes) {
         std::int64_t bytes = 0;
         for (const IsoImage& image : images) {
-            if (!node.compute ||
+            if (!node.compute || !image.path.starts_with(iso_directory) ||
                 TRY(env.remote.run(node.name, {{"test", "-f", image.path}, {}})).ok()) {
                 continue;
             }

@@ -14,6 +14,9 @@ struct IsoImage {
 
 /// Error invalid_config: unreadable, truncated, or neither ISO 9660 nor UDF.
 Result<IsoImage> inspect_iso(Environment& env, const std::string& file);
+/// An image on a datastore among the DISKS of a VM needs no copies on the hosts.
+void use_in_place(IsoImage& image, const site::Topology& topology,
+                  const std::vector<std::string>& disks);
 
 /// A step for each missing copy. Error conflict: a host lacks the space.
 Result<Plan> plan_iso_copies(Environment& env, const site::Topology& topology,

@@ -1,5 +1,6 @@
 // `vm set`: reserve, write the domain XML on all nodes, change the running guest, release. In this
 // order, a failover at any moment starts a VM that has everything its guest may have used.
+#include "lib/operations/disks/datastore_images.hpp"
 #include "lib/operations/provision/vm_change.hpp"
 
 #include <twinsite/base/file.hpp>
@@ -92,7 +93,8 @@ Result<Edit> reserving_for(const VmChange& change) {
     sizes.memory_mib = std::max(sizes.memory_mib, vm.memory_mib);
     sizes.cpus = std::max(sizes.cpus, vm.cpus);
     auto disks = vm.disks();
-    for (const std::string& name : change.attached) {
+    for (const std::string& place : change.attached) {
+        const std::string name = topology_entry_of(change.storage, place);
         const NamedDisk disk = TRY(find_disk(change.storage, name));
         if (!vm.uses(*disk.lun, *disk.volume) && std::ranges::count(disks, name) == 0) {
             disks.push_back(name);
@@ -112,10 +114,12 @@ Status release_unused(Environment& env, const VmChange& change) {
         held += fmt::format(" --memory {}M", smallest.memory_mib);
     }
     auto disks = vm.disks();
-    for (const std::string& name : change.detached) {
+    for (const std::string& place : change.detached) {
+        const std::string name = topology_entry_of(before, place);
         const auto opens = [&](const site::Xml& domain) {
-            return std::ranges::count(site::domain_disks(before, domain), name,
-                                      &site::DomainDisk::place) > 0;
+            return std::ranges::count(
+                       site::domain_disks(before, domain), name,
+                       [&](const auto& disk) { return topology_entry_of(before, disk.place); }) > 0;
         };
         if (opens(change.goal.domain) || std::ranges::count(disks, name) == 0) {
             continue;
@@ -308,6 +312,7 @@ Result<Plan> plan(Environment& env, const SetVmRequest& request) {
     TRY(admit_domain(env, target.topology, *change));
 
     Plan result = TRY(plan_iso_copies(env, topology, change->isos));
+    result.append(change->image_files);
     result.append(TRY(plan_reservation(env, *change, reserve, target)));
     if (!change->attached.empty()) {
         result.append(plan_chap_secrets(env, target.topology, {{change->vm, change->goal.domain}}));
