@@ -207,7 +207,8 @@ std::vector<Check> check_multipath_files(const MultipathHost& host,
     std::set<std::string> compatible;
     for (const auto& [path, text] : host.files) {
         if (path == multipath::daemon_file || path == multipath::udev_file) {
-            if (!text.starts_with(multipath_file_marker)) {
+            if (!text.starts_with(multipath_file_marker) && text != multipath::udev_rules &&
+                text != multipath::daemon_configuration()) {
                 add(Verdict::error, path, "was not written by twinsite: rename or remove it");
             }
         } else if (is_read_by_multipathd(path)) {

@@ -34,6 +34,7 @@ TEST(MultipathFiles, settings_for_other_devices_are_no_conflict) {
         EXPECT_EQ(multipath_errors(text), "") << text;
     }
     EXPECT_EQ(multipath_errors(multipath::daemon_configuration(false)), "");
+    EXPECT_EQ(multipath_errors(multipath::daemon_configuration(), multipath::daemon_file), "");
     EXPECT_EQ(multipath_errors(multipath_daemon_file().content, multipath::daemon_file), "");
     EXPECT_EQ(multipath_errors(for_all_vendors, "/etc/multipath/conf.d/z.conf.bak"), "");
 }
