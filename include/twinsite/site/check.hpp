@@ -79,9 +79,6 @@ std::vector<Finding> check_waiting(const Topology& topology, const ClusterState&
 /// "BMC 192.0.2.5, outlets 1 and 2 of pdu-rz1": where it can be seen that NODE is off.
 std::string outlets_of(const Node& node);
 
-/// Whether NODE takes part in this part of the cluster.
-bool is_member(const ClusterState& state, std::string_view node);
-
 // A VM's libvirt domain XML against the topology.
 
 /// Seconds after which the kernel's initiator stops waiting for a target and fails what guests

@@ -27,4 +27,8 @@ std::vector<Finding> check_domains(const Topology& topology, const std::vector<V
 /// sites-routed: the address of a LUN is in a subnet that only some of its storage nodes are in.
 std::vector<Finding> check_lun_subnets(const Topology& topology);
 
+/// The settings that the topology's hypervisor does not support.
+std::vector<Finding> check_hypervisor(const Topology& topology);
+std::vector<Finding> check_hypervisor(const Topology& topology, const Vm& vm, const Xml& domain);
+
 } // namespace twinsite::site

@@ -37,6 +37,8 @@ inline constexpr std::string_view health_prefix = "twinsite-health-";
 /// Node attributes of twinsited's: "yellow" or "red", and why. A host that is well has neither.
 inline constexpr std::string_view health_attribute = "#health-twinsite";
 inline constexpr std::string_view health_reason_attribute = "twinsite-health";
+/// The node attribute in which a host reports its paths: "192.0.2.1=up 192.0.2.2=down".
+std::string paths_attribute(std::string_view lun);
 /// Whether a constraint or fencing level of this id is rendered from the topology.
 bool is_rendered_constraint(std::string_view id);
 /// Whether a constraint is a promotion ban of DRBD's handler: ours, or the one DRBD ships.

@@ -2,15 +2,11 @@
 #pragma once
 
 #include <twinsite/site/site_map.hpp>
-#include <twinsite/site/what_if.hpp>
 
 #include <string>
 #include <vector>
 
 namespace twinsite::site {
-
-/// The node attribute in which a host reports its paths: "192.0.2.1=up 192.0.2.2=down".
-std::string paths_attribute(const Lun& lun);
 
 /// Sets `presented_on` and `paths`. The rest of LUN must be complete.
 void map_paths(const Topology& topology, const ClusterState& state, LunEntry& lun);
@@ -28,8 +24,5 @@ std::string why_unreachable(const LunEntry& lun, const std::string& node,
 
 /// Lost fabrics and paths, and stopped services that paths depend on.
 std::vector<Finding> check_paths(const ClusterState& state, const SiteMap& map);
-
-/// Adds the remaining portals to OUTCOME, in which VMs without a path then wait.
-void predict_paths(const Topology& topology, const Failure& failure, Outcome& outcome);
 
 } // namespace twinsite::site

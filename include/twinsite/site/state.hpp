@@ -60,6 +60,9 @@ struct ClusterState {
     [[nodiscard]] const ResourceState* resource(std::string_view id) const;
 };
 
+/// Whether NODE takes part in this part of the cluster.
+bool is_member(const ClusterState& state, std::string_view node);
+
 /// The id of a mirror that runs NOW, unpromoted, and ran nowhere BEFORE; else "". Until its copies
 /// have their first scores, Pacemaker has nothing to do, although it is not done.
 std::string new_unpromoted_mirror(const ClusterState& before, const ClusterState& now);

@@ -89,6 +89,9 @@ struct Outcome {
 
 Outcome what_if(const Topology& topology, const Failure& failure);
 
+/// Adds the remaining portals to OUTCOME, in which VMs without a path then wait.
+void predict_paths(const Topology& topology, const Failure& failure, Outcome& outcome);
+
 /// Whether the part of the cluster in which NODE lives after FAILURE has the quorum.
 bool has_quorum(const Topology& topology, const Failure& failure, std::string_view node);
 

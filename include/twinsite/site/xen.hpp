@@ -1,8 +1,7 @@
-// Xen guests: their domain XML, and what libvirt's Xen driver cannot do. Pure.
+// Xen guests: their domain XML. Pure.
 #pragma once
 
 #include <twinsite/base/result.hpp>
-#include <twinsite/site/finding.hpp>
 #include <twinsite/site/topology.hpp>
 #include <twinsite/site/xml.hpp>
 
@@ -43,9 +42,5 @@ bool is_emulated_xen_drive(const Xml& domain, const Xml& drive);
 
 /// Rewrites the drives and the boot order of a Xen guest as libxl needs them. Ignores other guests.
 void adapt_to_xen(Xml& domain);
-
-/// The settings that the topology's hypervisor does not support.
-std::vector<Finding> check_hypervisor(const Topology& topology);
-std::vector<Finding> check_hypervisor(const Topology& topology, const Vm& vm, const Xml& domain);
 
 } // namespace twinsite::site

@@ -198,11 +198,12 @@ Status check_access_unchanged(Environment& env, const site::Topology& topology, 
             const site::ResourceState* guest = state.resource(site::vm_id(vm.name));
             if (std::ranges::count(vm.luns, lun.name) > 0 && guest != nullptr &&
                 !guest->running.empty()) {
-                return fail(ErrorKind::conflict,
-                            fmt::format("{} cannot change {} fixed portals while {} is running on "
-                                        "it; the cluster was not changed. Stop its VMs first, or "
-                                        "add a LUN and use \"twinsite move disk\".",
-                                        lun.name, had_portals ? "from" : "to", vm.name));
+                return fail(
+                    ErrorKind::conflict,
+                    fmt::format("{} cannot change {} fixed portals while {} is running on it; the "
+                                "cluster was not changed. Add a LUN and use \"twinsite move "
+                                "disk\", or stop its VMs and edit the disks in their domain XML.",
+                                lun.name, had_portals ? "from" : "to", vm.name));
             }
         }
     }

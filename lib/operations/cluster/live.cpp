@@ -1,7 +1,7 @@
 #include <twinsite/attrd/node_attribute.hpp>
 #include <twinsite/operations/live.hpp>
 #include <twinsite/operations/path_states.hpp>
-#include <twinsite/site/paths.hpp>
+#include <twinsite/site/ids.hpp>
 
 #include <fmt/format.h>
 
@@ -54,7 +54,7 @@ Status read_path_states(Environment& env, const site::Topology& topology,
         if (!lun.multipath() || !env.cluster.acts()) {
             continue;
         }
-        const std::string name = site::paths_attribute(lun);
+        const std::string name = site::paths_attribute(lun.name);
         auto reports = TRY(attrd::values_of(name, env.commands, env.deadline(Milliseconds(5000))));
         for (site::NodeState& node : state.nodes) {
             node.attributes[name] = reports[node.name];

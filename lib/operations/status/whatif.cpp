@@ -5,7 +5,6 @@
 #include <twinsite/operations/whatif.hpp>
 #include <twinsite/site/check.hpp>
 #include <twinsite/site/ids.hpp>
-#include <twinsite/site/paths.hpp>
 
 #include <fmt/format.h>
 

@@ -37,6 +37,11 @@ const Lun* model_for(const Topology& topology, const std::string& home,
     return model;
 }
 
+/// The nodes that the new LUN's portals name, or else those of MODEL.
+bool is_preferred_node(const LunWish& wish, const Lun& model, const std::string& node) {
+    return wish.portals.empty() ? model.has_replica_on(node) : wish.portals.front().contains(node);
+}
+
 Result<std::vector<Replica>> disks_from(const std::vector<std::string>& words) {
     std::vector<Replica> replicas;
     for (const std::string& word : words) {
@@ -54,16 +59,15 @@ std::string disk_in_pool(const Node& node, const std::string& name) {
     return fmt::format("/dev/{}/{}", node.pool.substr(0, node.pool.find('/')), name);
 }
 
-/// The storage node of each site that has a pool; that of MODEL where it has one.
-Result<std::vector<Replica>> disks_in_pools(const Topology& topology, const Lun* model,
-                                            const std::string& name) {
+/// The storage node of each site that has a pool; the preferred one if possible.
+Result<std::vector<Replica>> disks_in_pools(const Topology& topology, const Lun& model,
+                                            const LunWish& wish) {
     std::vector<Replica> replicas;
     for (const std::string& site : topology.sites) {
         const Node* best = nullptr;
         for (const Node& node : topology.nodes) {
             const bool fits = node.site == site && node.storage && !node.pool.empty();
-            if (fits &&
-                (best == nullptr || (model != nullptr && model->has_replica_on(node.name)))) {
+            if (fits && (best == nullptr || is_preferred_node(wish, model, node.name))) {
                 best = &node;
             }
         }
@@ -72,7 +76,7 @@ Result<std::vector<Replica>> disks_in_pools(const Topology& topology, const Lun*
                                           "specify the disks with --disk NODE:DEVICE, one per site",
                                           site)));
         }
-        replicas.push_back({best->name, disk_in_pool(*best, name)});
+        replicas.push_back({best->name, disk_in_pool(*best, wish.name)});
     }
     return replicas;
 }
@@ -223,7 +227,7 @@ Result<Lun> new_lun(const Topology& topology, const LunWish& wish) {
         .name = wish.name, .home = wish.home, .mirror = model->mirror, .target = {}, .address = {}};
     auto disks = TRY(!wish.disks.empty()           ? disks_from(wish.disks)
                      : model->members().size() > 2 ? disks_beside(topology, *model, wish.name)
-                                                   : disks_in_pools(topology, model, wish.name));
+                                                   : disks_in_pools(topology, *model, wish));
     lun.volumes = {{.name = {},
                     .number = 0,
                     .size_mib = wish.size_mib,

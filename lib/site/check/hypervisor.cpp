@@ -2,6 +2,7 @@
 #include "lib/site/model/domain_elements.hpp"
 
 #include <twinsite/base/text.hpp>
+#include <twinsite/site/domain_check.hpp>
 #include <twinsite/site/xen.hpp>
 
 #include <fmt/format.h>

@@ -5,10 +5,10 @@
 
 #include <twinsite/base/text.hpp>
 #include <twinsite/site/check.hpp>
+#include <twinsite/site/domain_check.hpp>
 #include <twinsite/site/finding.hpp>
 #include <twinsite/site/placement_rules.hpp>
 #include <twinsite/site/topology.hpp>
-#include <twinsite/site/xen.hpp>
 
 #include <arpa/inet.h>
 #include <fmt/format.h>

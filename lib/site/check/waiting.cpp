@@ -113,11 +113,6 @@ std::string outlets_of(const Node& node) {
     return join(words, ", ");
 }
 
-bool is_member(const ClusterState& state, std::string_view node) {
-    const NodeState* live = state.node(node);
-    return live != nullptr && live->online && !live->unclean;
-}
-
 std::vector<Finding> check_waiting(const Topology& topology, const ClusterState& state,
                                    const std::optional<Quorum>& quorum) {
     Names missing;

@@ -37,6 +37,9 @@ std::string initiator_clone_id(std::string_view lun) {
 std::string vm_id(std::string_view vm) {
     return fmt::format("vm_{}", vm);
 }
+std::string paths_attribute(std::string_view lun) {
+    return fmt::format("twinsite-paths-{}", lun);
+}
 bool is_rendered_constraint(std::string_view id) {
     return id.starts_with(constraint_prefix) && !id.starts_with(mirror_fence_prefix);
 }

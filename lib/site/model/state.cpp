@@ -48,6 +48,11 @@ std::string_view to_string(MovementKind kind) {
     return "start";
 }
 
+bool is_member(const ClusterState& state, std::string_view node) {
+    const NodeState* live = state.node(node);
+    return live != nullptr && live->online && !live->unclean;
+}
+
 std::string new_unpromoted_mirror(const ClusterState& before, const ClusterState& now) {
     for (const auto& [id, resource] : now.resources) {
         const ResourceState* earlier = before.resource(id);

@@ -1,7 +1,7 @@
 // What remains of the paths to LUNs with fixed portals after a failure.
 #include <twinsite/base/canonical.hpp>
 #include <twinsite/base/text.hpp>
-#include <twinsite/site/paths.hpp>
+#include <twinsite/site/what_if.hpp>
 
 #include <fmt/format.h>
 

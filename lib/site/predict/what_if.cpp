@@ -4,7 +4,6 @@
 #include "lib/site/predict/vm_placement.hpp"
 
 #include <twinsite/base/text.hpp>
-#include <twinsite/site/paths.hpp>
 #include <twinsite/site/times.hpp>
 #include <twinsite/site/what_if.hpp>
 

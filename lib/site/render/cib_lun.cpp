@@ -4,7 +4,6 @@
 
 #include <twinsite/base/text.hpp>
 #include <twinsite/site/ids.hpp>
-#include <twinsite/site/paths.hpp>
 
 #include <fmt/format.h>
 
@@ -217,7 +216,7 @@ Xml initiator_resource(const Lun& lun) {
          {"incoming_password_file", lun.target.chap_secret_file},
          {"grants", lun.has_grants() ? "true" : "false"},
          {"grant_port", custom_grant_port(lun)},
-         {"attribute", paths_attribute(lun)}});
+         {"attribute", paths_attribute(lun.name)}});
     add_operations(xml, {{.name = "start", .timeout = "30s"},
                          {.name = "stop", .timeout = "30s"},
                          {.name = "monitor", .interval = "10s", .timeout = "30s"}});

@@ -1,7 +1,6 @@
 // The state of each path to a LUN with fixed portals, and the findings that follow from it.
 #include <twinsite/base/canonical.hpp>
 #include <twinsite/base/text.hpp>
-#include <twinsite/site/check.hpp>
 #include <twinsite/site/ids.hpp>
 #include <twinsite/site/paths.hpp>
 
@@ -24,7 +23,7 @@ PathReport path_report(const ClusterState& state, const std::string& host, const
         return report;
     }
     const auto& attributes = state.node(host)->attributes;
-    if (const auto found = attributes.find(paths_attribute(lun)); found != attributes.end()) {
+    if (const auto found = attributes.find(paths_attribute(lun.name)); found != attributes.end()) {
         for (const std::string& word : split(found->second)) {
             const std::size_t equals = word.find('=');
             report[canonical_address(word.substr(0, equals))] = word.substr(equals + 1);
@@ -155,10 +154,6 @@ std::string_view to_string(PathState state) {
         break;
     }
     return "unknown";
-}
-
-std::string paths_attribute(const Lun& lun) {
-    return "twinsite-paths-" + lun.name;
 }
 
 void map_paths(const Topology& topology, const ClusterState& state, LunEntry& lun) {

@@ -92,6 +92,15 @@ class Failures(unittest.TestCase):
         set_attribute("rz1-a", "fail-count-portals_red#start_0", "INFINITY")
         self.assertEqual(transition(), LUN_MOVES | {"Stop portals_red"})
 
+    def test_the_portals_close_where_the_mirror_cannot_run(self) -> None:
+        set_attribute("rz1-a", "fail-count-mirror_red#start_0", "INFINITY")
+        self.assertEqual(transition(), LUN_MOVES - {"Demote mirror_red"} | {"Stop mirror_red", "Stop portals_red"})
+        self.assertEqual(transition(), set())
+
+    def test_a_site_that_has_quorum_takes_over(self) -> None:
+        self.assertLessEqual({"Promote mirror_red", "Move target_red", "Move vm_rot", "Move vm_rosa"},
+                             transition("--node-fail=rz1-a", "--node-fail=rz1-b"))
+
     def test_the_standby_node_fails_and_returns(self) -> None:
         self.assertEqual(transition("--node-fail=rz2-a"), {"Stop mirror_red", "Stop portals_red", "Stop initiator_red"})
         self.assertEqual(transition("--node-up=rz2-a"), {"Start mirror_red", "Start portals_red", "Start initiator_red"})

@@ -10,6 +10,7 @@
 #include <twinsite/site/drain.hpp>
 #include <twinsite/site/ids.hpp>
 #include <twinsite/site/paths.hpp>
+#include <twinsite/site/what_if.hpp>
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -133,6 +134,18 @@ TEST_F(FixedPortals, a_new_lun_inherits_them_unless_it_gets_an_address) {
         lun.ip = "10.77.2.103";
         lun.portals = red.target.portals;
     }));
+}
+
+TEST_F(FixedPortals, choose_the_nodes_of_a_new_lun) {
+    for (Node& node : topology.nodes) {
+        node.storage = true;
+        node.pool = "vg0";
+    }
+    const Lun green = added([](LunWish& lun) {
+                          lun.disks.clear();
+                          lun.portals = {{{"rz1-b", "10.77.3.12"}, {"rz2-b", "10.78.3.22"}}};
+                      }).value();
+    EXPECT_THAT(green.members(), ElementsAre("rz1-b", "rz2-b"));
 }
 
 TEST_F(FixedPortals, a_datastore_is_no_model_for_a_target) {

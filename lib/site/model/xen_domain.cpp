@@ -1,7 +1,7 @@
 #include "lib/site/model/domain_elements.hpp"
 
 #include <twinsite/base/text.hpp>
-#include <twinsite/site/hardware_edit.hpp>
+#include <twinsite/site/hardware.hpp>
 #include <twinsite/site/xen.hpp>
 
 #include <fmt/format.h>
