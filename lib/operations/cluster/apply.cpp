@@ -180,30 +180,42 @@ Status wait_for_cib_change(Environment& env, const Prediction& prediction, Milli
     return check_vms_started(prediction, TRY(read_cluster(env)).state);
 }
 
+std::string_view access_name(bool multipath, bool datastore) {
+    return multipath ? "multipath" : datastore ? "NFS" : "a single path";
+}
+
+bool has_alua_role(const site::Xml& element) {
+    return element.get("name") == "alua_role" ||
+           std::ranges::any_of(element.children, has_alua_role);
+}
+
 /// Pacemaker would leave such VMs running, with disks that never return.
 Status check_access_unchanged(Environment& env, const site::Topology& topology, site::Xml& cib) {
     const site::Xml& resources = cib.ensure("configuration").ensure("resources");
     for (const site::Lun& lun : topology.luns) {
-        const bool had_portals =
-            resources.child_with_id(site::portals_clone_id(lun.name)) != nullptr;
-        if (had_portals == lun.multipath() ||
-            resources.child_with_id(site::lun_group_id(lun.name)) == nullptr) {
+        const site::Xml* group = resources.child_with_id(site::lun_group_id(lun.name));
+        const site::Xml* server =
+            group == nullptr ? nullptr : group->child_with_id(site::target_id(lun.name));
+        if (server == nullptr) {
+            continue;
+        }
+        const auto before =
+            access_name(has_alua_role(*server), server->get("type") == "nfs-server");
+        const auto after = access_name(lun.multipath(), lun.datastore);
+        if (before == after) {
             continue;
         }
         const auto state = TRY(env.cluster.state_in(cib));
-        if (!had_portals && state.resource(site::address_id(lun.name)) == nullptr) {
-            continue; // only its clone has been deleted
-        }
         for (const site::Vm& vm : topology.vms) {
             const site::ResourceState* guest = state.resource(site::vm_id(vm.name));
             if (std::ranges::count(vm.luns, lun.name) > 0 && guest != nullptr &&
                 !guest->running.empty()) {
                 return fail(
                     ErrorKind::conflict,
-                    fmt::format("{} cannot change {} fixed portals while {} is running on it; the "
+                    fmt::format("{} cannot change from {} to {} while {} is running on it; the "
                                 "cluster was not changed. Add a LUN and use \"twinsite move "
                                 "disk\", or stop its VMs and edit the disks in their domain XML.",
-                                lun.name, had_portals ? "from" : "to", vm.name));
+                                lun.name, before, after, vm.name));
             }
         }
     }

@@ -1,4 +1,4 @@
-"""Runs Pacemaker's scheduler on the configuration of LUNs with fixed portals. Runs in the Debian root."""
+"""Runs Pacemaker's scheduler on the configuration of multipath LUNs and datastores. Runs in the Debian root."""
 
 import json
 import os
@@ -176,6 +176,32 @@ class Commands(unittest.TestCase):
     def test_the_pcs_script_has_the_role_of_each_colocation(self) -> None:
         self.assertIsNotNone(ElementTree.parse(CIB).find(".//rsc_colocation[@rsc-role='Promoted']"))
         self.assertIn("colocation add Promoted mirror_red-clone with portals_red-clone", twinsite("render", "--format", "pcs"))
+
+
+class Datastore(unittest.TestCase):
+    def setUp(self) -> None:
+        topology = example(failback="manual")
+        disk = topology["luns"]["red"]["volumes"]["rot"]
+        topology["luns"]["red"] = {"home": "rz1", "datastore": True, "address": {"ip": "10.77.2.111", "prefix": 8},
+                                   "mirror": {"port": 7789, "device": disk["device"], "nodes": disk["nodes"]}}
+        for vm in topology["vms"].values():
+            vm["luns"] = ["red"]
+        TOPOLOGY.write_text(json.dumps(topology))
+        CIB.write_text(healthy_cib(TOPOLOGY.read_text()))
+
+    def test_a_restart_of_its_resources_restarts_no_vm(self) -> None:
+        self.assertEqual(fail_monitor("mount_red", "rz1-b"), {"Recover mount_red"})
+        self.assertEqual(fail_monitor("target_red", "rz1-a"), {"Recover target_red", "Restart address_red"})
+
+    def test_it_moves_with_its_vms_and_stays_away(self) -> None:
+        twinsite("drain", "node", "rz1-a", "--keep-mirrors", "--yes")
+        self.assertEqual(transition(), LUN_MOVES | {"Move fs_red", "Move address_red", "Stop mount_red"})
+        twinsite("undrain", "node", "rz1-a", "--yes")
+        self.assertEqual(transition(), {"Start mount_red"})
+
+    def test_it_cannot_become_a_target_under_running_vms(self) -> None:
+        TOPOLOGY.write_text(json.dumps(example()))
+        self.assertIn("from NFS to multipath", twinsite("apply", "--yes", status=1))
 
 
 if __name__ == "__main__":
