@@ -1,0 +1,169 @@
+"""The NFS agents with a real kernel. The node serves and mounts; a network namespace is a second host, "other"."""
+
+import os
+import subprocess
+import time
+import unittest
+from pathlib import Path
+
+STORES = {"one": ("/dev/ubda", "192.0.2.111"), "two": ("/dev/ubdb", "192.0.2.112")}
+OTHER = "nsenter --net=/run/netns/other --uts=/run/other-uts"
+ONE = "/srv/twinsite/one"
+
+
+def sh(line, check=True):
+    done = subprocess.run(line, shell=True, text=True, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, timeout=60)
+    if check and done.returncode != 0:
+        raise AssertionError(f"{line}: {done.stdout}")
+    return done
+
+
+def agent(kind, action, name, status=0, **more):
+    parameters = {"datastore": name, "ip": STORES[name][1], "directory": f"/mnt/{name}", "clients": "192.0.2.1 192.0.2.2", **more}
+    if kind == "vip":
+        parameters.update(nic="nfs0", cidr_netmask="24", network_namespace=f"twinsite-{name}")
+    words = " ".join(f"OCF_RESKEY_{key}='{value}'" for key, value in parameters.items())
+    done = sh(f"{words} OCF_RESOURCE_INSTANCE={kind}_{name} OCF_RESKEY_CRM_meta_interval=10000 OCF_RESKEY_CRM_meta_timeout=40000 "
+              f"/usr/lib/ocf/resource.d/twinsite/{kind} {action}", check=False)
+    if done.returncode != status:
+        raise AssertionError(f"{kind} {action} exited with {done.returncode}: {done.stdout}")
+    return done.stdout
+
+
+def serve(name, crashed=False):
+    sh(f"mount --mkdir {STORES[name][0]} /mnt/{name}")
+    if crashed:
+        Path(f"/mnt/{name}/clients/stopped").unlink()
+    agent("nfs-server", "start", name)
+    agent("vip", "start", name)
+
+
+def withdraw(name):
+    agent("vip", "stop", name)
+    agent("nfs-server", "stop", name)
+    sh(f"! mountpoint -q /mnt/{name} || umount /mnt/{name}")
+
+
+def eventually(condition, seconds):
+    deadline = time.monotonic() + seconds
+    while not condition():
+        if time.monotonic() > deadline:
+            return False
+        time.sleep(0.3)
+    return time.monotonic() <= deadline
+
+
+def is_mounted(directory):
+    return f" {directory} " in Path("/proc/mounts").read_text()
+
+
+def can_write(image):
+    return sh(f"qemu-io -n -c 'write -P 7 0 4k' {image}", check=False).returncode == 0
+
+
+def setUpModule():
+    sh("""set -e; ip netns add other; touch /run/other-uts; unshare --uts=/run/other-uts hostname other
+        ip link add storage type veth peer name storage netns other; ip address add 192.0.2.1/24 dev storage
+        ip link set storage up; ip -n other link set storage up""")
+    cibadmin = Path("/usr/local/sbin/cibadmin")
+    cibadmin.write_text("""#!/bin/sh\necho '<node_state id="2" uname="other" in_ccm="false"/>'\n""")
+    cibadmin.chmod(0o755)
+    os.environ["PATH"] = f"{cibadmin.parent}:{os.environ['PATH']}"
+
+
+class Datastores(unittest.TestCase):
+    def setUp(self):
+        self.reconnect_other()
+        self.create("one")
+        sh(f"qemu-img create -f qcow2 {ONE}/a.qcow2 1M")
+
+    def create(self, name):
+        sh(f"mkfs.ext4 -qF {STORES[name][0]}")
+        self.addCleanup(withdraw, name)
+        serve(name)
+        self.addCleanup(agent, "nfs-mount", "stop", name)
+        agent("nfs-mount", "start", name)
+        self.assertTrue(is_mounted(f"/srv/twinsite/{name}"))
+
+    def reconnect_other(self):
+        sh("ip -n other address replace 192.0.2.2/24 dev storage")
+
+    def guest(self, directory):
+        guest = subprocess.Popen(["qemu-io", "-n", f"{directory}/a.qcow2"], text=True, bufsize=1, stdin=subprocess.PIPE,
+                                 stdout=subprocess.PIPE)
+        self.enterContext(guest)
+        self.addCleanup(guest.kill)
+        self.assertTrue(self.writes(guest))
+        return guest
+
+    def writes(self, guest):
+        guest.stdin.write("write -P 1 0 4k\n")
+        return "wrote" in guest.stdout.readline() and "ops" in guest.stdout.readline()
+
+    def isolated_guest(self):
+        sh(f"{OTHER} mount --mkdir -t nfs4 -o vers=4.2,timeo=10 192.0.2.111:/ /mnt/other")
+        self.addCleanup(sh, "umount -cil /mnt/other", check=False)
+        guest = self.guest("/mnt/other")
+        self.assertFalse(can_write(f"{ONE}/a.qcow2"))
+        sh("ip -n other address flush dev storage")
+        self.addCleanup(self.reconnect_other)
+        return guest
+
+    def test_a_guest_keeps_its_lock_through_a_move_even_if_the_datastore_is_full(self):
+        guest = self.guest(ONE)
+        self.create("two")
+        sh("dd if=/dev/zero of=/mnt/one/images/filler bs=64k; sync -f /mnt/one")
+        withdraw("one")
+        agent("nfs-server", "monitor", "one", status=7)
+        sh("timeout 5 touch /srv/twinsite/two/unaffected")
+        serve("one")
+        self.assertTrue(self.writes(guest))
+        self.assertFalse(can_write(f"{ONE}/a.qcow2"))
+
+    def test_an_isolated_host_loses_its_lock_and_writes_no_more(self):
+        guest = self.isolated_guest()
+        self.assertTrue(eventually(lambda: can_write(f"{ONE}/a.qcow2"), 15))
+        self.reconnect_other()
+        self.assertFalse(self.writes(guest))
+        sh(f"qemu-io -n -c 'read -P 7 0 4k' {ONE}/a.qcow2")
+
+    def test_the_grace_period_does_not_wait_for_a_lost_host(self):
+        self.isolated_guest()
+        withdraw("one")
+        serve("one", crashed=True)
+        self.assertTrue(eventually(lambda: can_write(f"{ONE}/a.qcow2"), 10))
+
+    def test_a_mount_in_use_is_released_later(self):
+        guest = self.guest(ONE)
+        agent("nfs-mount", "stop", "one")
+        agent("nfs-mount", "monitor", "one", status=7)
+        self.assertTrue(is_mounted(ONE) and self.writes(guest))
+        guest.kill()
+        self.assertTrue(eventually(lambda: not is_mounted(ONE), 10))
+
+    def test_no_action_of_a_host_fails_without_the_server(self):
+        withdraw("one")
+        for action in ("monitor", "stop", "start"):
+            began = time.monotonic()
+            agent("nfs-mount", action, "one")
+            self.assertLess(time.monotonic() - began, 15, action)
+        self.assertFalse(is_mounted(ONE))
+        serve("one")
+        self.assertTrue(eventually(lambda: agent("nfs-mount", "monitor", "one") is not None and is_mounted(ONE), 30))
+
+    def test_the_server_is_monitored_and_reloaded(self):
+        agent("nfs-server", "start", "one")
+        sh("kill -9 $(ps -o pid=,comm= $(ip netns pids twinsite-one) | awk '/mountd|nfsdcld/ { print $1 }')")
+        agent("nfs-server", "monitor", "one")
+        agent("nfs-server", "reload-agent", "one", clients="192.0.2.1")
+        self.assertTrue(can_write(f"{ONE}/a.qcow2"))
+        sh(f"! {OTHER} mount --mkdir -t nfs4 -o vers=4.2,retry=0 192.0.2.111:/ /mnt/other")
+        agent("nfs-mount", "stop", "one")
+        Path("/run/twinsite-nfs/one/nfsd/threads").write_text("0\n")
+        self.assertIn("no threads", agent("nfs-server", "monitor", "one", status=1))
+        withdraw("one")
+        self.assertIn("no file system", agent("nfs-server", "start", "one", status=1))
+
+
+if __name__ == "__main__":
+    unittest.main()
