@@ -1,6 +1,7 @@
 """Emulated machines that run Xen. They share one network, which has no connection to this machine."""
 
 import os
+import secrets
 import shutil
 import socket
 import subprocess
@@ -36,6 +37,8 @@ def prepare(directory: Path, build: Path) -> Path:
         for program in (build / "bin").glob(pattern):
             shutil.copy(program, directory / "bin")
     os.truncate(directory / "guest.raw", (system.GUEST_FILE_SYSTEM_MIB + 1) * MIB)
+    (directory / "grants.raw").write_bytes(bytes(16 * MIB))
+    (directory / "grant.key").write_text(secrets.token_hex(32))
     return root
 
 
@@ -52,6 +55,7 @@ class Host:
             "-initrd", f"/mnt/boot/vmlinux console=hvc0 quiet mitigations=off cryptomgr.notests lab_host={number},/lab/initrd",
             "-virtfs", f"{share},path=/mnt,mount_tag=root", "-virtfs", f"{share},path=/lab,mount_tag=lab",
             "-drive", "file=/lab/guest.raw,format=raw,if=virtio,cache=unsafe,file.locking=off",
+            "-drive", "file=/lab/grants.raw,format=raw,if=virtio,cache=unsafe,file.locking=off",
             "-netdev", f"stream,id=net,addr.type=unix,addr.path=/lab/network,server={'on' if number == 1 else 'off'}",
             "-device", f"virtio-net,netdev=net,romfile=,mac=52:54:00:00:00:0{number}",
             "-chardev", f"socket,id=shell,path=/lab/{self.name},server=on,wait=off",
