@@ -1,6 +1,7 @@
 // twinsite-multipath(8)
 #include <twinsite/base/file.hpp>
 #include <twinsite/base/text.hpp>
+#include <twinsite/base/value_rules.hpp>
 #include <twinsite/log/log.hpp>
 #include <twinsite/multipath/configuration.hpp>
 #include <twinsite/multipath/domain.hpp>
@@ -113,6 +114,13 @@ Status show(const Host& /*host*/, const Arguments& arguments, const Deadline& /*
     return {};
 }
 
+Status show_device(const Host& /*host*/, const Arguments& arguments, const Deadline& /*deadline*/) {
+    TRY(value_rules::target_name(arguments[0]));
+    const auto lun = static_cast<std::uint64_t>(TRY(parse_integer(arguments[1], 0, UINT16_MAX)));
+    fmt::print("{}\n", multipath::Volume{arguments[0], lun}.device());
+    return {};
+}
+
 struct Subcommand {
     std::string_view name;
     std::string_view synopsis;
@@ -123,6 +131,7 @@ struct Subcommand {
 
 constexpr std::array subcommands{
     Subcommand{"list", "", 0, 0, list},
+    Subcommand{"device", " IQN LUN", 2, 2, show_device},
     Subcommand{"acquire", " DOMAIN DEVICE [exclusive|shared|read]", 2, 3, acquire},
     Subcommand{"release", " DOMAIN [DEVICE]", 1, 2, release},
     Subcommand{"resize", " DEVICE BYTES", 2, 2, resize},

@@ -14,6 +14,8 @@ namespace {
 
 constexpr Milliseconds kernel_poll_interval{100};
 constexpr Milliseconds login_interval{2000};
+/// Delays a start while a portal is down. A later session has to wait for the next monitor.
+constexpr Milliseconds slowest_login{1500};
 constexpr Milliseconds read_timeout{3000};
 /// For the remaining paths once one works, and for the rest of a removal once it is safe.
 constexpr Milliseconds completion_time{3000};
@@ -76,6 +78,10 @@ Status check_readable(const Host& host, const Volume& volume, const std::vector<
     }
     if (!probe::check_usable(link, false, std::min(read_timeout, deadline.left(host.clock)))) {
         return fail(ErrorKind::unreachable, "no path is active");
+    }
+    if (map->drops_flushes) {
+        return fail(ErrorKind::unreachable,
+                    "no path reports a write cache, so flushes would be lost");
     }
     return check_queueing(host, *map, deadline);
 }
@@ -145,17 +151,26 @@ Status complete_paths(const Host& host, const Volume& volume, const Deadline& de
         keep_first_error(all, follow_growth(host, *map, sessions, deadline));
     }
     for (const Session& session : sessions) {
-        if (session.up && !session.disk.empty() && !session.mapped) {
-            keep_first_error(all, session.sectors == 0 ? rescan(host, session)
-                                                       : add_path(host, session.disk, deadline));
+        if (!session.up || session.disk.empty()) {
+            continue;
         }
+        if (session.sectors == 0 || session.drops_flushes) {
+            keep_first_error(all, rescan(host, session));
+        }
+        if (!session.mapped) {
+            keep_first_error(all, add_path(host, session.disk, deadline));
+        }
+    }
+    if (map && map->sectors != 0 && map->drops_flushes) {
+        keep_first_error(all, reload_map(host, *map, deadline));
     }
     return all;
 }
 
 bool are_paths_complete(const std::vector<Session>& sessions) {
     return std::ranges::all_of(sessions, [&](const Session& each) {
-        return !each.up || (each.mapped && std::ranges::all_of(sessions, [&](const Session& other) {
+        return !each.up || (each.mapped && !each.drops_flushes &&
+                            std::ranges::all_of(sessions, [&](const Session& other) {
                                 return other.disk.empty() || other.sectors == each.sectors;
                             }));
     });
@@ -179,7 +194,10 @@ Status wait_until_readable(const Host& host, const Target& target, const Attachm
         const auto sessions = TRY(sessions_of(host, volume.wwid()));
         static_cast<void>(scan_new_sessions(host, volume, sessions));
         // A read would wait if a standby path has come first, and the others must be scanned.
-        if (are_paths_complete(sessions) || patience.passed(host.clock)) {
+        const bool logged_in =
+            std::ranges::count(sessions, true, &Session::up) >= std::ssize(target.portals) ||
+            host.clock.now() - attachment.since >= slowest_login;
+        if ((logged_in && are_paths_complete(sessions)) || patience.passed(host.clock)) {
             readable = check_readable(host, volume, sessions, deadline);
             if (readable || readable.error().kind == ErrorKind::not_installed) {
                 break;

@@ -41,6 +41,13 @@ inline std::uint64_t attribute_number(const std::filesystem::path& file) {
         parse_integer(attribute_text(file), 0, INT64_MAX).value_or(0));
 }
 
+/// DEVICE is a directory in /sys/block. If a session fails while its disk is being probed, the
+/// kernel assumes that there is no write cache, which a mirror always has.
+inline bool drops_flushes(const std::filesystem::path& device) {
+    return attribute_text(device / "queue/write_cache") == "write through" &&
+           attribute_number(device / "ro") == 0;
+}
+
 /// Only root can read the file.
 inline Status write_if_changed(const std::filesystem::path& file, const std::string& text) {
     if (read_file(file) == text) {

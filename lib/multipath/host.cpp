@@ -72,6 +72,9 @@ Result<std::optional<Attachment>> read_attachment(const std::filesystem::path& f
     }
     found.claim.lun = found.volume.lun;
     found.since = TimePoint(Milliseconds(since));
+    if (read_number(fields["idle_since"], since)) {
+        found.idle_since = TimePoint(Milliseconds(since));
+    }
     for (const grant::Access access : {grant::Access::shared, grant::Access::read}) {
         if (fields["access"] == grant::to_string(access)) {
             found.claim.access = access;
@@ -186,19 +189,23 @@ Result<std::optional<Attachment>> attachment_of(const Host& host, const Volume& 
 }
 
 Status record_attachment(const Host& host, const Attachment& attachment) {
-    const auto since =
-        std::chrono::duration_cast<Milliseconds>(attachment.since.time_since_epoch());
-    return write_fields(attachment_file(host, attachment.volume),
-                        {{"iqn", attachment.volume.iqn},
-                         {"lun", std::to_string(attachment.volume.lun)},
-                         {"owner", attachment.owner},
-                         {"access", std::string(grant::to_string(attachment.claim.access))},
-                         {"offset", std::to_string(attachment.claim.offset)},
-                         {"size", std::to_string(attachment.claim.size)},
-                         {"issued", attachment.issued},
-                         {"initiator", attachment.initiator},
-                         {"since", std::to_string(since.count())},
-                         {"closing", attachment.closing ? "yes" : "no"}});
+    const auto text_of = [](TimePoint time) {
+        return std::to_string(
+            std::chrono::duration_cast<Milliseconds>(time.time_since_epoch()).count());
+    };
+    return write_fields(
+        attachment_file(host, attachment.volume),
+        {{"iqn", attachment.volume.iqn},
+         {"lun", std::to_string(attachment.volume.lun)},
+         {"owner", attachment.owner},
+         {"access", std::string(grant::to_string(attachment.claim.access))},
+         {"offset", std::to_string(attachment.claim.offset)},
+         {"size", std::to_string(attachment.claim.size)},
+         {"issued", attachment.issued},
+         {"initiator", attachment.initiator},
+         {"since", text_of(attachment.since)},
+         {"idle_since", attachment.idle_since ? text_of(*attachment.idle_since) : ""},
+         {"closing", attachment.closing ? "yes" : "no"}});
 }
 
 void forget_attachment(const Host& host, const Volume& volume) {

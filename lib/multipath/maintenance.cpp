@@ -9,15 +9,23 @@ namespace twinsite::multipath {
 
 namespace {
 
-/// Longer than any start takes from its logins to opening the device.
+/// Longer than a start, or the reboot of a Xen guest, leaves a device unused.
 constexpr std::chrono::minutes abandoned_after{10};
 /// A stop waits for the lock meanwhile.
 constexpr Milliseconds time_per_volume{5000};
 constexpr Milliseconds time_to_log_in{1000};
 
-bool is_abandoned(const Host& host, const Attachment& attachment, const Deadline& deadline) {
-    return attachment.closing || (host.clock.now() - attachment.since >= abandoned_after &&
-                                  !is_in_use(host, attachment, deadline));
+Status renew_or_remove(const Host& host, const Target& target, Attachment attachment,
+                       const Deadline& deadline) {
+    const TimePoint now = host.clock.now();
+    const bool idle = !is_in_use(host, attachment, deadline);
+    const TimePoint idle_since = attachment.idle_since.value_or(now);
+    if (attachment.closing || (idle && now - idle_since >= abandoned_after)) {
+        return remove_attachment(host, std::move(attachment), Removal::complete, deadline);
+    }
+    attachment.idle_since = idle ? std::optional(idle_since) : std::nullopt;
+    TRY(record_attachment(host, attachment));
+    return renew_sessions(host, target, attachment, deadline);
 }
 
 bool has_all_paths(const Target& target, const std::vector<Session>& sessions) {
@@ -52,9 +60,7 @@ void repair_paths(const Host& host, const Target& target, const std::vector<Volu
                   const Deadline& deadline) {
     for (const Volume& volume : volumes) {
         with_lock(host, volume, deadline, [&](const Attachment& current, const Deadline& limit) {
-            return is_abandoned(host, current, limit)
-                       ? remove_attachment(host, current, Removal::complete, limit)
-                       : renew_sessions(host, target, current, limit);
+            return renew_or_remove(host, target, current, limit);
         });
     }
     if (!volumes.empty()) {
@@ -84,7 +90,8 @@ Status maintain(const Host& host, const Target& target, const Deadline& deadline
         if (each.volume.iqn != target.iqn) {
             continue;
         }
-        if (!has_all_paths(target, sessions) || is_abandoned(host, each, deadline)) {
+        if (!has_all_paths(target, sessions) || each.closing || each.idle_since ||
+            !is_in_use(host, each, deadline)) {
             damaged.push_back(each.volume);
         }
         if (std::ranges::none_of(sessions, &Session::up)) {

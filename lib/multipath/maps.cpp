@@ -45,7 +45,7 @@ Result<std::optional<Map>> map_of(const Host& host, const std::string& wwid) {
         };
         if (is_wanted()) {
             Map map{device.filename(), attribute_text(device / "dm/name"),
-                    attribute_number(device / "size")};
+                    attribute_number(device / "size"), drops_flushes(device)};
             if (is_wanted()) { // otherwise the name may be another map's
                 return map;
             }
@@ -92,6 +92,10 @@ Status permit_map(const Host& host, const std::string& wwid, const Deadline& dea
 
 Status add_path(const Host& host, const std::string& disk, const Deadline& deadline) {
     return tell_multipathd(host, {"add", "path", disk}, deadline);
+}
+
+Status reload_map(const Host& host, const Map& map, const Deadline& deadline) {
+    return tell_multipathd(host, {"reload", "map", map.name}, deadline);
 }
 
 Status resize_map(const Host& host, const Map& map, const Deadline& deadline) {

@@ -11,6 +11,7 @@ struct Map {
     std::string node{}; ///< "dm-3"; reused as soon as the map is gone
     std::string name{};
     std::uint64_t sectors = 0;
+    bool drops_flushes = false;
 };
 
 Result<std::optional<Map>> map_of(const Host& host, const std::string& wwid);
@@ -28,6 +29,7 @@ void try_to_remove(const Host& host, const Map& map, const Deadline& deadline);
 /// Makes multipathd create a map for WWID whatever find_multipaths says.
 Status permit_map(const Host& host, const std::string& wwid, const Deadline& deadline);
 Status add_path(const Host& host, const std::string& disk, const Deadline& deadline);
+Status reload_map(const Host& host, const Map& map, const Deadline& deadline);
 Status resize_map(const Host& host, const Map& map, const Deadline& deadline);
 Status check_multipathd(const Host& host, const Deadline& deadline);
 

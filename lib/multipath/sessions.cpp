@@ -66,6 +66,7 @@ Session read_session(const Host& host, const std::filesystem::path& directory,
     if (!session.disk.empty()) {
         const auto disk = host.root / "sys/block" / session.disk;
         session.sectors = attribute_number(disk / "size");
+        session.drops_flushes = drops_flushes(disk);
         session.mapped = !entries_in(disk / "holders").value_or(Paths()).empty();
     }
     return session;

@@ -14,6 +14,7 @@ struct Session {
     std::string disk{}; ///< "sdb"; "" until it has been scanned
     std::uint64_t sectors = 0;
     bool mapped = false; ///< the disk is a path of a map
+    bool drops_flushes = false;
 
     [[nodiscard]] bool leads_to(const Portal& portal) const {
         return address == portal.address && port == portal.port;
@@ -39,7 +40,7 @@ void remove_node_records(const Host& host, const Volume& volume);
 
 /// Creates the session's disk.
 Status scan(const Host& host, const Session& session, std::uint64_t lun);
-/// Reads the disk's size again.
+/// Reads the disk's size and cache mode again.
 Status rescan(const Host& host, const Session& session);
 
 } // namespace twinsite::multipath

@@ -58,8 +58,9 @@ Result<bool> make_room(const Host& host, const Attachment& planned, Occasion occ
 Status begin_logins(const Host& host, const Attachments& planned, Occasion occasion,
                     const Deadline& deadline) {
     const Target target = TRY(registered_target(host, planned.front().volume.iqn));
-    const Attachments named = TRY(with_initiator_names(host, target, planned, occasion, deadline));
-    for (const Attachment& attachment : named) {
+    Attachments named = TRY(with_initiator_names(host, target, planned, occasion, deadline));
+    for (Attachment& attachment : named) {
+        attachment.since = host.clock.now();
         TRY(record_attachment(host, attachment));
         TRY(permit_map(host, attachment.volume.wwid(), deadline));
         // iscsiadm also fails if a session of another volume ends while it lists them.

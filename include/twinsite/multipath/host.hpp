@@ -78,6 +78,7 @@ struct Attachment {
     std::string initiator{}; ///< the name of the sessions; "" for the host's own
     TimePoint since{};
     bool closing = false; ///< its removal has begun, so it must never get another path
+    std::optional<TimePoint> idle_since{};
 };
 
 /// Sorted by WWID.
