@@ -1,7 +1,7 @@
 # LIO needs a kernel: each test boots a node of user-mode Linux (lab/node-run) and tries the
 # installed agent there with real initiators.
 twinsite_test(target LABEL host OWN_LOCK TIMEOUT 400 SOURCES lio_test.cpp)
-add_dependencies(test_host_target agent_iscsi_target iscsi_login_check agent_vm twinsite)
+add_dependencies(test_host_target agent_iscsi_target iscsi_login_check agent_iscsi_initiator multipath_tool agent_vm twinsite)
 target_compile_definitions(
   test_host_target
   PRIVATE TWINSITE_TEST_BUILD_DIR="${PROJECT_BINARY_DIR}"

@@ -117,6 +117,22 @@ TEST_F(Probe, a_file_on_a_dead_server_does_not_keep_it) {
     EXPECT_EQ(answered.error().kind, ErrorKind::timeout) << answered.error().message;
 }
 
+TEST_F(Probe, a_running_guest_needs_a_responsive_file_system_but_no_file_name) {
+    const testing::ScratchDirectory scratch;
+    const auto read = [&](const std::filesystem::path& path) {
+        return SystemStorageProbe(clock).read_path(path,
+                                                   Deadline::after(clock, Milliseconds(1000)));
+    };
+    EXPECT_TRUE(read(scratch.write("disk", "data")));
+    EXPECT_TRUE(read(scratch.path() / "deleted"));
+    EXPECT_FALSE(read("/proc/self/mem")) << "it opens, but its first block cannot be read";
+    const testing::DeadFileSystem server(scratch.path() / "nfs");
+    if (!server.mounted()) {
+        GTEST_SKIP() << "needs root and FUSE";
+    }
+    EXPECT_FALSE(read(server.path() / "disk"));
+}
+
 TEST_F(Probe, a_process_that_cannot_be_looked_at_is_not_absent) {
     const testing::ScratchDirectory scratch;
     const testing::DeadFileSystem proc(scratch.path() / "proc");

@@ -54,13 +54,14 @@ protected:
                        .guest_agent = host,
                        .maintenance = host,
                        .processes = host,
-                       .storage = host,
+                       .storage = *storage,
                        .commands = host,
                        .clock = clock,
                        .note_folder = scratch.path() / "run",
                        .network_folder = scratch.path() / "net",
                        .grants = grants,
-                       .domain_log_directory = scratch.path()});
+                       .domain_log_directory = scratch.path(),
+                       .multipath = multipath_host});
         ocf::Outcome outcome;
         for (const auto& [name, act] : action_table(agent)) {
             if (name == action) {
@@ -87,6 +88,8 @@ protected:
     testing::FakeHost host{clock};
     ocf::Environment environment;
     grant::Client* grants = nullptr;
+    hypervisor::StorageProbe* storage = &host;
+    const multipath::Host* multipath_host = nullptr;
     Milliseconds took{};
     hypervisor::DomainIdentity rot{"rot", "11111111-2222-3333-4444-555555555555"};
 };
