@@ -5,6 +5,7 @@
 #include <twinsite/base/file.hpp>
 #include <twinsite/base/value_rules.hpp>
 #include <twinsite/log/log.hpp>
+#include <twinsite/multipath/configuration.hpp>
 #include <twinsite/multipath/path_states.hpp>
 #include <twinsite/multipath/volumes.hpp>
 #include <twinsite/target/specification.hpp>
@@ -164,6 +165,10 @@ private:
         const auto wanted = TRY(target_of(request_));
         TRY(runner_.run({{"iscsiadm", "--version"}, {}, {}}, request_.deadline)
                 .map([](const process::Output&) {}));
+        process::Command load{{"modprobe", "--quiet", "--all"}, {}, {}};
+        load.argv.insert(load.argv.end(), multipath::kernel_modules.begin(),
+                         multipath::kernel_modules.end());
+        static_cast<void>(runner_.run(load, request_.deadline)); // not every kernel has all
         TRY(multipath::register_target(host_, wanted));
         return write_note(marker_, "");
     }
