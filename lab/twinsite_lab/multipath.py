@@ -8,7 +8,7 @@ from .layout import FABRICS, LabError, Layout
 
 FIRST_GRANT_PORT = 3261
 # What `twinsite deploy` would write below /etc, by the format of `twinsite render`.
-HOST_FILES = {"multipath": "multipath/conf.d/twinsite.conf", "udev": "udev/rules.d/11-twinsite.rules"}
+HOST_FILES = {"multipath": "multipath/conf.d/twinsite.conf", "udev": "udev/rules.d/59-twinsite-multipath.rules"}
 
 
 def convert(topology: dict[str, Any], layout: Layout, selection: str) -> None:

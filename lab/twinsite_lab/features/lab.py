@@ -65,7 +65,7 @@ class Lab(life_cycle.Lab):
 
     @contextlib.contextmanager
     def committing(self) -> Iterator[Callable[[str, Callable[[], None], bool], report.Outcome]]:
-        """Commits rows to the Debian guest, which must be the only running VM.
+        """Commits rows to the Debian guest.
 
         Yields measure(title, action, restarts), which applies the quick start's pass criteria to one event.
         """

@@ -22,12 +22,28 @@ def run_once(lab: Lab, name: str, line: str) -> None:
     once(f"multipath-{name}", run)
 
 
-def create(lab: Lab) -> None:
+def add_command(lab: Lab, name: str) -> str:
     portals = " ".join(
         "--portals " + ",".join(f"{name}={addresses.on_fabric(lab.layout, lab.node(name), fabric)}"
                                 for name in STORAGE_NODES.values())
         for fabric in FABRICS)
-    run_once(lab, "lun", f"twinsite lun add {LUN} --home {HOME} --size 16M {portals} --yes")
+    return f"twinsite lun add {name} --home {HOME} --size 16M {portals} --yes"
+
+
+def preflight(lab: Lab) -> None:
+    host, foreign = lab.node("rz1-b"), "overrides {\n    no_path_retry fail\n}"
+    before = lun.topology(lab)
+    remote.call(host, "cat >/etc/multipath.conf && mv /sbin/multipathd /root/", input=foreign)
+    try:
+        refusal = lab.run(add_command(lab, "refused"), status=1)
+        require("no_path_retry" in refusal and "multipath-tools" in refusal, "the preflight does not name both problems")
+        require(lab.output("cat /etc/multipath.conf", host) == foreign and lun.topology(lab) == before, "a file was changed")
+    finally:
+        lab.output("rm /etc/multipath.conf && mv /root/multipathd /sbin/", host)
+
+
+def create(lab: Lab) -> None:
+    run_once(lab, "lun", add_command(lab, LUN))
     wait_for(f"the LUN to run in {HOME}", lambda: lun.active_node(lab).site == HOME, 120)
 
 
@@ -88,7 +104,7 @@ def guest(lab: Lab) -> None:
     counter.verify()
     lun.return_home(lab)
     lab.run("multipath -ll", lab.node(HOST))
-    lab.run("twinsite status")
+    lab.run("twinsite status && twinsite whatif --fail fabric:1")
 
 
 def moves(lab: Lab) -> None:
@@ -234,5 +250,5 @@ def stop(lab: Lab) -> None:
         require("mpath-" not in lab.output("dmsetup info -c -o uuid", node), f"{node.name} still has a multipath device")
 
 
-STEPS = (create, export, flushes, guest, moves, fabrics, power_cut, partition, lost_paths, killed_guest, grow, backup, move_disk,
-         conformance, unexport, stop)
+STEPS = (preflight, create, export, flushes, guest, moves, fabrics, power_cut, partition, lost_paths, killed_guest, grow, backup,
+         move_disk, conformance, unexport, stop)

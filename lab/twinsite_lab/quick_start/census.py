@@ -1,4 +1,4 @@
-"""Watches all nodes for a second instance of the guest while events are in progress."""
+"""Watches all nodes for a second instance of a guest while events are in progress."""
 
 import threading
 
@@ -38,5 +38,6 @@ class Census:
     def record(self, seen: set[Instance]) -> None:
         """The nodes are queried in turn, so only processes seen in two consecutive rounds certainly overlapped."""
         survivors = [instance for instance in self.running if instance in seen]
-        self.second_instances |= instances.unexplained(survivors)
+        for guest in {instance.guest for instance in survivors}:
+            self.second_instances |= instances.unexplained([each for each in survivors if each.guest == guest])
         self.running = survivors + sorted(seen.difference(survivors), key=lambda instance: instance.incoming)
