@@ -17,6 +17,8 @@ namespace {
 constexpr Milliseconds logout_timeout{500};
 constexpr int serial_page = 0x80;
 constexpr unsigned char answer_size = 255;
+/// Targets limit the size of a command to what their device takes.
+constexpr std::size_t largest_transfer = 65536;
 
 /// The functions of libiscsi, typed by its header.
 struct Library {
@@ -37,6 +39,10 @@ struct Library {
     decltype(&::iscsi_inquiry_sync) inquiry_sync = nullptr;
     decltype(&::iscsi_readcapacity16_sync) readcapacity16_sync = nullptr;
     decltype(&::iscsi_read16_sync) read16_sync = nullptr;
+    decltype(&::iscsi_readcapacity16_task) readcapacity16_task = nullptr;
+    decltype(&::iscsi_read16_task) read16_task = nullptr;
+    decltype(&::iscsi_write16_task) write16_task = nullptr;
+    decltype(&::iscsi_synchronizecache10_task) synchronizecache10_task = nullptr;
     decltype(&::scsi_datain_unmarshall) unmarshall = nullptr;
     decltype(&::scsi_free_scsi_task) free_task = nullptr;
     bool complete = false;
@@ -62,6 +68,10 @@ Library load_library() {
                        .find(all.inquiry_sync, "iscsi_inquiry_sync")
                        .find(all.readcapacity16_sync, "iscsi_readcapacity16_sync")
                        .find(all.read16_sync, "iscsi_read16_sync")
+                       .find(all.readcapacity16_task, "iscsi_readcapacity16_task")
+                       .find(all.read16_task, "iscsi_read16_task")
+                       .find(all.write16_task, "iscsi_write16_task")
+                       .find(all.synchronizecache10_task, "iscsi_synchronizecache10_task")
                        .find(all.unmarshall, "scsi_datain_unmarshall")
                        .find(all.free_task, "scsi_free_scsi_task")
                        .complete();
@@ -202,7 +212,68 @@ public:
                                                  lun_, last_error()));
     }
 
+    Result<std::string> read(std::size_t offset, std::size_t bytes, const Deadline& deadline) {
+        const std::uint32_t block = TRY(block_bytes(deadline));
+        TRY(complete(deadline, [&] {
+            return library().read16_task(context(), lun_, offset / block,
+                                         static_cast<std::uint32_t>(bytes), static_cast<int>(block),
+                                         0, 0, 0, 0, 0, note, &answer_);
+        }));
+        if (static_cast<std::size_t>(task_->datain.size) != bytes) {
+            return fail(ErrorKind::internal,
+                        fmt::format("a read from LUN {} was incomplete", lun_));
+        }
+        return std::string(reinterpret_cast<const char*>(task_->datain.data), bytes);
+    }
+
+    Status write(std::size_t offset, std::string_view data, const Deadline& deadline) {
+        const std::uint32_t block = TRY(block_bytes(deadline));
+        return complete(deadline, [&] {
+            outgoing_.assign(data.begin(), data.end());
+            return library().write16_task(context(), lun_, offset / block, outgoing_.data(),
+                                          static_cast<std::uint32_t>(data.size()),
+                                          static_cast<int>(block), 0, 0, 0, 0, 0, note, &answer_);
+        });
+    }
+
+    Status flush(const Deadline& deadline) {
+        return complete(deadline, [&] {
+            return library().synchronizecache10_task(context(), lun_, 0, 0, 0, 0, note, &answer_);
+        });
+    }
+
 private:
+    template <typename Send>
+    Status complete(const Deadline& deadline, Send send) {
+        if (!std::exchange(logged_in_, false)) {
+            return fail(ErrorKind::unreachable, "the iSCSI session has failed");
+        }
+        answer_ = {};
+        task_.reset(send());
+        if (!task_ || !serve(deadline)) {
+            return fail(ErrorKind::unreachable, fmt::format("LUN {} is not responding", lun_));
+        }
+        logged_in_ = answer_.status == SCSI_STATUS_GOOD;
+        return logged_in_
+                   ? Status()
+                   : fail(ErrorKind::internal, fmt::format("LUN {}: {}", lun_, last_error()));
+    }
+
+    Result<std::uint32_t> block_bytes(const Deadline& deadline) {
+        if (block_bytes_ == 0) {
+            TRY(complete(deadline, [&] {
+                return library().readcapacity16_task(context(), lun_, note, &answer_);
+            }));
+            const auto* capacity =
+                static_cast<const scsi_readcapacity16*>(library().unmarshall(task_.get()));
+            if (capacity == nullptr || capacity->block_length == 0) {
+                return fail(ErrorKind::internal, fmt::format("LUN {} reports no block size", lun_));
+            }
+            block_bytes_ = capacity->block_length;
+        }
+        return block_bytes_;
+    }
+
     [[nodiscard]] iscsi_context* context() const { return context_.get(); }
 
     [[nodiscard]] std::string last_error() const {
@@ -245,6 +316,9 @@ private:
     int lun_;
     bool logged_in_ = false;
     Answer answer_; ///< outlives the context, whose end answers what is still open
+    Task task_;     ///< likewise
+    std::vector<unsigned char> outgoing_; ///< the data of task_
+    std::uint32_t block_bytes_ = 0;
     CHandle<iscsi_context, destroy_context> context_;
 };
 
@@ -269,6 +343,26 @@ Result<std::string> Session::serial(std::chrono::seconds timeout) {
 
 Status Session::read_first_block(std::chrono::seconds timeout) {
     return connection_->read_first_block(timeout);
+}
+
+Result<std::string> Session::read(std::size_t offset, std::size_t bytes, const Deadline& deadline) {
+    std::string data;
+    for (std::size_t done = 0; done < bytes; done += largest_transfer) {
+        data += TRY(
+            connection_->read(offset + done, std::min(largest_transfer, bytes - done), deadline));
+    }
+    return data;
+}
+
+Status Session::write(std::size_t offset, std::string_view data, const Deadline& deadline) {
+    for (std::size_t done = 0; done < data.size(); done += largest_transfer) {
+        TRY(connection_->write(offset + done, data.substr(done, largest_transfer), deadline));
+    }
+    return {};
+}
+
+Status Session::flush(const Deadline& deadline) {
+    return connection_->flush(deadline);
 }
 
 } // namespace twinsite::initiator

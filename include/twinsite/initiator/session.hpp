@@ -48,6 +48,12 @@ public:
     /// Errors: timeout when the read is not answered, internal when it fails.
     Status read_first_block(std::chrono::seconds timeout);
 
+    // Offsets and sizes are in bytes, and multiples of the block size. After an error, the outcome
+    // is unknown and the session cannot be used any more.
+    Result<std::string> read(std::size_t offset, std::size_t bytes, const Deadline& deadline);
+    Status write(std::size_t offset, std::string_view data, const Deadline& deadline);
+    Status flush(const Deadline& deadline);
+
 private:
     class Connection;
     explicit Session(std::unique_ptr<Connection> connection);
