@@ -5,11 +5,13 @@
 
 #include <twinsite/base/bounded.hpp>
 #include <twinsite/base/file.hpp>
+#include <twinsite/base/firmware_state.hpp>
 #include <twinsite/base/handle.hpp>
 #include <twinsite/log/log.hpp>
 
 #include <fcntl.h>
 #include <fmt/format.h>
+#include <sys/statvfs.h>
 #include <unistd.h>
 
 #include <cerrno>
@@ -55,7 +57,7 @@ void warn_of_local_state(const Definition& definition) {
         if (shared && !*shared) {
             log::warning(
                 "{} is local to this host: on other hosts, domain {} will have stale or empty TPM "
-                "or firmware state; put the directory on shared storage (docs/agents/vm.md)",
+                "or firmware state; give it a firmware volume (docs/admin/uefi-tpm.md)",
                 path, definition.identity.name);
         }
     }
@@ -105,6 +107,24 @@ void remove_transient_overlays(const Definition& definition) {
                         overlay);
         }
     }
+}
+
+Status check_firmware_state(const Definition& definition) {
+    if (definition.disks.empty() || definition.disks.back().target != firmware_state::device) {
+        return {};
+    }
+    const std::string directory = firmware_state::directory(definition.identity.uuid);
+    const auto dead = bounded_by_files<bool>(directory, [directory] {
+        struct statvfs status {}; // unlike stat(), never answered from a cache
+        return ::statvfs(directory.c_str(), &status) != 0 && errno == ENOTCONN;
+    });
+    if (dead.value_or(false)) {
+        return fail(
+            ErrorKind::internal,
+            fmt::format("{} has ended: the guest cannot save its UEFI variables and TPM state",
+                        firmware_state::program));
+    }
+    return {};
 }
 
 ocf::Outcome finish_start(const Context& context, const Definition& definition) {

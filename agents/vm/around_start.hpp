@@ -14,4 +14,7 @@ void remove_transient_overlays(const Definition& definition);
 
 ocf::Outcome finish_start(const Context& context, const Definition& definition);
 
+/// Of a running guest. Error: the process that serves its firmware volume has died.
+Status check_firmware_state(const Definition& definition);
+
 } // namespace twinsite::vm

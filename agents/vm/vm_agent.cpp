@@ -1,5 +1,6 @@
 #include "agents/vm/vm_agent.hpp"
 
+#include "agents/vm/around_start.hpp"
 #include "agents/vm/checks.hpp"
 #include "agents/vm/context.hpp"
 #include "agents/vm/evidence.hpp"
@@ -37,6 +38,9 @@ ocf::Outcome look_closer(const Context& context, const Definition& definition,
     judgement = watch_storage(context, definition, seen, judgement, deadline);
     const bool runs =
         judgement.verdict == Verdict::healthy || judgement.verdict == Verdict::degraded;
+    if (const Status served = runs ? check_firmware_state(definition) : Status(); !served) {
+        return ocf::Outcome::of(served.error());
+    }
     if (runs && grants.standing == grant::Standing::missing) {
         judgement = {Verdict::degraded, grants.reason};
     }

@@ -4,6 +4,7 @@
 #include <twinsite/grant/domain.hpp>
 #include <twinsite/initiator/connection.hpp>
 #include <twinsite/xml/document.hpp>
+#include <twinsite/xml/firmware_disk.hpp>
 
 #include <fmt/format.h>
 
@@ -44,7 +45,8 @@ Access access_of(const xml::Element& device) {
 /// ROOT is a domain or one device: a disk, a SCSI host device or the firmware variables.
 std::vector<IscsiSource> iscsi_sources(const xml::Element& root) {
     std::vector<xml::Element> devices = root.child("devices").children();
-    devices.insert(devices.end(), {root, root.child("os").child("nvram")});
+    devices.insert(devices.end(),
+                   {root, root.child("os").child("nvram"), xml::firmware_disk(root)});
     std::vector<IscsiSource> sources;
     for (const xml::Element& device : devices) {
         Access access = access_of(device);

@@ -3,6 +3,7 @@
 #include <twinsite/base/text.hpp>
 #include <twinsite/hypervisor/definition.hpp>
 #include <twinsite/initiator/connection.hpp>
+#include <twinsite/xml/firmware_disk.hpp>
 
 #include <fmt/format.h>
 
@@ -312,7 +313,12 @@ Result<Definition> parse_definition(std::string_view xml) {
     }
     definition.huge_pages = static_cast<bool>(domain.child("memoryBacking").child("hugepages"));
     read_devices(domain.child("devices"), definition);
-    definition.state_paths = read_state_paths(domain);
+    if (const xml::Element volume = xml::firmware_disk(domain)) {
+        definition.disks.push_back(read_disk(volume));
+        definition.disks.back().target = firmware_state::device;
+    } else {
+        definition.state_paths = read_state_paths(domain);
+    }
     definition.started_with = started_disks(domain);
     TRY(check_disks(definition.disks));
     return definition;

@@ -1,6 +1,7 @@
 #include "lib/hypervisor/outgoing_connections.hpp"
 
 #include <twinsite/base/deadline.hpp>
+#include <twinsite/base/firmware_state.hpp>
 #include <twinsite/base/handle.hpp>
 #include <twinsite/base/result.hpp>
 #include <twinsite/base/text.hpp>
@@ -111,7 +112,8 @@ Status SystemStorageProbe::read_path(const std::string& path, const Deadline& de
 std::vector<std::uint16_t> iscsi_ports(const Definition& definition) {
     std::vector<std::uint16_t> ports;
     for (const Disk& disk : definition.disks) {
-        if (disk.kind == DiskKind::iscsi && !disk.optional && !disk.hosts.empty()) {
+        if (disk.kind == DiskKind::iscsi && !disk.optional && !disk.hosts.empty() &&
+            disk.target != firmware_state::device) {
             ports.push_back(disk.hosts.front().port == 0 ? iscsi_port : disk.hosts.front().port);
         }
     }

@@ -5,7 +5,8 @@ set(TWINSITE_LIBEXEC ${CMAKE_INSTALL_FULL_LIBEXECDIR}/twinsite)
 set(TWINSITE_DATA ${CMAKE_INSTALL_PREFIX}/${TWINSITE_DATA_DIR})
 string(TIMESTAMP date "%Y-%m-%d" UTC) # SOURCE_DATE_EPOCH counts
 
-set(pages drbd-handler.8 twinsite-arbiter.8 twinsite-lab.8 twinsite-libvirt-hook.8 twinsite-multipath.8 twinsite-topology.5 twinsite-watchdog.8 twinsite.8 twinsited.8)
+set(pages drbd-handler.8 twinsite-arbiter.8 twinsite-firmware-state.8 twinsite-lab.8
+          twinsite-libvirt-hook.8 twinsite-multipath.8 twinsite-topology.5 twinsite-watchdog.8 twinsite.8 twinsited.8)
 foreach(page ${pages})
   configure_file(${page} ${manual}/${page} @ONLY)
 endforeach()

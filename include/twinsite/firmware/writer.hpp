@@ -1,0 +1,63 @@
+// Keeps a firmware volume up to date. The I/O has its own thread, so that a process that waits for
+// unavailable storage can still be killed.
+#pragma once
+
+#include <twinsite/firmware/record.hpp>
+
+#include <array>
+#include <condition_variable>
+#include <functional>
+#include <memory>
+#include <mutex>
+#include <thread>
+
+namespace twinsite::firmware {
+
+/// Indexed by Part.
+using State = std::array<std::string, 2>;
+
+struct Destination {
+    std::string name;
+    std::function<Result<std::unique_ptr<Volume>>()> open;
+};
+
+Result<State> load_state(const Destination& destination);
+
+/// Whether a write of AFTER over BEFORE only programs one erased byte of flash. OVMF writes a
+/// variable this way, and then validates it by changing a status byte that it has already
+/// programmed.
+bool programs_one_erased_byte(std::string_view before, std::string_view after);
+
+class Writer {
+public:
+    /// STATE is what DESTINATION holds.
+    Writer(Destination destination, State state);
+    Writer(const Writer&) = delete;
+    Writer& operator=(const Writer&) = delete;
+    ~Writer();
+
+    /// The write is retried until it succeeds, like that of a guest's disk.
+    void submit(Part part, const std::string& content);
+    /// Until all that was submitted for PART is durable (true), or CANCELLED says so.
+    [[nodiscard]] bool wait(Part part, const std::function<bool()>& cancelled);
+    /// Writes the whole state to NEXT and continues there. After an error, nothing has changed.
+    Status switch_to(Destination next);
+
+private:
+    void run();
+    Status write_pending();
+
+    std::timed_mutex io_mutex_; ///< of the next two; locked before mutex_
+    Destination destination_;
+    std::unique_ptr<Volume> volume_; ///< closed when idle
+
+    std::mutex mutex_;
+    std::condition_variable changed_;
+    State state_;
+    std::array<std::uint64_t, 2> submitted_{};
+    std::array<std::uint64_t, 2> durable_{};
+    bool stopping_ = false;
+    std::thread thread_;
+};
+
+} // namespace twinsite::firmware

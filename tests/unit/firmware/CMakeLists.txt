@@ -1,0 +1,1 @@
+twinsite_test(firmware LABEL unit SOURCES firmware_test.cpp LINK twinsite_firmware twinsite_grant twinsite_hypervisor)
