@@ -34,6 +34,8 @@ void add_vm_import_command(Command& vm) {
          .range = {{1, 65536}}},
         {"--cpu-model", &request.cpu_model, "CPU model (default: the best common one)", false,
          "MODEL"},
+        {"--firmware-volume", &request.firmware_volume,
+         "Volume for UEFI variables, or none (default: NAME-firmware)", false, "LUN/VOLUME"},
         {.names = "--boot-disk",
          .target = &request.boot_disk,
          .help = "Number of the disk to boot from, as the preview lists it",

@@ -20,6 +20,7 @@ struct ImportVmRequest {
     std::string root = "single"; ///< virt-v2v's --root
     bool no_convert = false;     ///< copy the disks unchanged
     std::string work_dir = "/var/tmp";
+    std::string firmware_volume{}; ///< as in AddVmRequest
 };
 Result<Plan> plan(Environment& env, const ImportVmRequest& request);
 /// Only the VM's name. The cluster is locked after the conversion, which can take hours.

@@ -5,8 +5,10 @@
 #include "lib/operations/disks/switchover.hpp"
 #include "lib/operations/multipath/volumes.hpp"
 #include "lib/operations/provision/stages.hpp"
+#include "lib/operations/provision/vm_firmware.hpp"
 
 #include <twinsite/base/text.hpp>
+#include <twinsite/firmware/record.hpp>
 #include <twinsite/operations/disks/space.hpp>
 #include <twinsite/operations/disks/unused.hpp>
 #include <twinsite/operations/edited_topology.hpp>
@@ -16,6 +18,7 @@
 #include <twinsite/operations/names.hpp>
 #include <twinsite/operations/prediction.hpp>
 #include <twinsite/operations/provision.hpp>
+#include <twinsite/site/firmware_state.hpp>
 #include <twinsite/site/marks.hpp>
 
 #include <fmt/format.h>
@@ -79,8 +82,69 @@ private:
         return false;
     }
 
+    /// Where the firmware volume goes along with DISK; "" if it stays. It follows the first disk,
+    /// and any disk that changes sites.
+    Result<std::string> firmware_destination(const site::DomainDisk& disk) const {
+        const auto disks = site::domain_disks(topology_, domain_);
+        const site::Lun* from = disks.back().lun;
+        const site::Lun* to = topology_.lun(how_.to.substr(0, how_.to.find('/')));
+        if (!site::is_firmware_volume(disks.back()) || from == nullptr || to == nullptr) {
+            return "";
+        }
+        if (site::is_firmware_volume(disk)) {
+            return check_holds_firmware(*to).map([] { return std::string(); });
+        }
+        auto volume = firmware_volume_beside(topology_, to->name, name_);
+        if (from->home == to->home && (from == to || disk != disks.front() || !volume ||
+                                       !volume->starts_with(to->name + "/"))) {
+            return "";
+        }
+        if (!volume) {
+            env_.reporter.warning(
+                fmt::format("warning: {}, and run \"twinsite move disk {}:firmware\"",
+                            volume.error().message, name_));
+        } else if (const auto exists = find_disk(topology_, *volume)) {
+            TRY(site::check_unused(topology_, *exists->lun, *exists->volume));
+        }
+        return volume.value_or("");
+    }
+
+    /// Creates TO now, because nothing can be added while the VM has volumes in both sites.
+    Step firmware_volume_step(const std::string& to) {
+        return {
+            .name = "create " + to, .run = [&env = env_, to]() -> Status {
+                const Plan addition = TRY(plan(env, AddVolumeRequest{to, firmware::volume_mib}));
+                return run_steps(env, addition);
+            }};
+    }
+
+    /// Adds the move of the firmware volume to TO, if any, around the last of STEPS.
+    void add_firmware_steps(Plan& steps, const std::string& to) {
+        if (to.empty()) {
+            return;
+        }
+        const auto exists = find_disk(topology_, to);
+        if (!exists ||
+            (topology_committed(env_) && exists->volume->size_mib == firmware::volume_mib)) {
+            steps.steps.insert(steps.steps.end() - 1, firmware_volume_step(to));
+        }
+        steps.append(plan_login(firmware_state::device, to));
+        steps.add({.name = fmt::format("move the firmware volume of {} to {}{}", name_, to,
+                                       exists ? ", overwriting its contents" : ""),
+                   .effect = exists ? Effect::destructive : Effect::change,
+                   .run = [self = shared_from_this(), to] {
+                       return self->move(firmware_state::device, to, firmware::volume_mib << 20);
+                   }});
+    }
+
     Result<Plan> plan_move() {
         if (has_arrived()) {
+            const auto arrived = TRY(site::choose_disk(topology_, domain_, destination()));
+            if (std::string rest = TRY(firmware_destination(arrived)); !rest.empty()) {
+                how_.to = find_disk(topology_, rest) ? rest : rest.substr(0, rest.find('/'));
+                which_ = firmware_state::device;
+                return plan_move();
+            }
             TRY(check_configuration_current(env_, topology_));
             return plan_apply(env_, topology_, change_options(env_));
         }
@@ -101,13 +165,13 @@ private:
         }
         const std::int64_t bytes = TRY(probe_disk(disk->device));
         Plan steps;
-        if (exists && !topology_committed(env_)) {
+        if (exists && (!exists->file.empty() || !topology_committed(env_))) {
             steps.add({.name = "synchronize the configuration files",
                        .run = [&env = env_] { return sync_files(env); }});
         } else {
             steps.append(TRY(plan(env_, AddVolumeRequest{to, (bytes + (1 << 20) - 1) >> 20})));
         }
-        steps.append(plan_login(disk->device));
+        steps.append(plan_login(disk->device, to));
         steps.add({.name = fmt::format("move disk {}:{} from {} to {}, {}", name_, disk->device,
                                        disk->place, to,
                                        overwrites ? "overwriting its contents"
@@ -117,6 +181,7 @@ private:
                    .run = [self = shared_from_this(), device = disk->device, to, bytes] {
                        return self->move(device, to, bytes);
                    }});
+        add_firmware_steps(steps, TRY(firmware_destination(*disk)));
         // Between the moves of a VM's disks to the other site this fails, and says what remains.
         steps.add(
             {.name = "update the constraints of " + name_, .run = [self = shared_from_this()] {
@@ -127,8 +192,8 @@ private:
     }
 
     /// A disk that becomes a network disk needs the CHAP password of its new LUN in libvirt.
-    Plan plan_login(const std::string& device) const {
-        const site::Lun* lun = topology_.lun(how_.to.substr(0, how_.to.find('/')));
+    Plan plan_login(const std::string& device, const std::string& to) const {
+        const site::Lun* lun = topology_.lun(to.substr(0, to.find('/')));
         site::Xml moved = domain_;
         site::Xml* disk = site::disk_called(moved, device);
         if (lun == nullptr || !lun->has_target() || disk == nullptr ||
@@ -153,7 +218,8 @@ private:
             return how_.to;
         }
         const auto disk = site::choose_disk(topology_, domain_, which_);
-        const bool several = disk && site::domain_disks(topology_, domain_).size() > 1;
+        const bool several = disk && (site::is_firmware_volume(*disk) ||
+                                      site::guest_disks(topology_, domain_).size() > 1);
         return fmt::format("{}/{}{}{}", how_.to, name_, several ? "-" + disk->device : "",
                            lun->is_datastore() ? ".qcow2" : "");
     }
@@ -187,7 +253,8 @@ private:
         if (const site::Lun* lun = topology_.lun(how_.to.substr(0, how_.to.find('/')))) {
             TRY(check_movable_to(host, domain_, device, *lun));
         }
-        return copyable_bytes(host, domain_, device);
+        return device == firmware_state::device ? firmware::volume_mib << 20
+                                                : copyable_bytes(host, domain_, device);
     }
 
     Status move(const std::string& device, const std::string& destination, std::int64_t bytes) {
@@ -201,7 +268,8 @@ private:
             };
             TRY(edit_topology(env_, keeping_hosts(env_, edit)).map([](const EditedTopology&) {}));
         }
-        plan.slice = TRY(to.file.empty() ? slice_for(to, bytes) : 0);
+        plan.slice =
+            TRY(to.file.empty() && device != firmware_state::device ? slice_for(to, bytes) : 0);
         const site::DomainDisk from = TRY(site::choose_disk(topology_, domain_, device));
         BlockCopy copy(env_, domain_, from, to, bytes);
         TRY(copy.prepare());
@@ -273,12 +341,12 @@ private:
         TRY(guard.defer({own_program(), "end-disk-move", "--", name_}, longest_silence_in_move));
         TRY(set_mark(host, name_, site::to_mark(plan)));
         env_.reporter.activity(plan.host, fmt::format("copy {} to {}", device, plan.to));
-        TRY(copy.run(host, disk, guard));
+        TRY(device == firmware_state::device ? Status() : copy.run(host, disk, guard));
         if (auto second = stand_by(plan.host)) { // a move can do without
             standby.emplace(*std::move(second));
         }
         Switchover switchover(env_, topology_, host, domain_, plan);
-        TRY(switchover.begin());
+        TRY(switchover.begin(disk));
         const std::string outcome = TRY(switchover.end());
         TRY(read_files());
         if (!site::choose_disk(topology_, domain_, plan.to)) {

@@ -2,8 +2,10 @@
 
 #include <twinsite/base/table.hpp>
 #include <twinsite/base/text.hpp>
+#include <twinsite/firmware/record.hpp>
 #include <twinsite/operations/json.hpp>
 #include <twinsite/operations/provision.hpp>
+#include <twinsite/site/firmware_state.hpp>
 
 #include <fmt/chrono.h>
 #include <fmt/format.h>
@@ -168,7 +170,7 @@ Result<Locks> locks(Environment& env, const CloneRequest& request) {
 
 Result<Plan> plan(Environment& env, const CloneRequest& request) {
     const auto work = TRY(begin_snapshot_work(env));
-    const AddVmRequest addition{.vm = {request.name, {request.to}, {}}, .like = request.vm};
+    AddVmRequest addition{.vm = {request.name, {request.to}, {}}, .like = request.vm};
     // Once the VM is in the topology it has its disk, and may be running on it.
     if (find_vm(work->topology, request.name)) {
         return env.checkpoint.resumed || topology_committed(env)
@@ -176,16 +178,27 @@ Result<Plan> plan(Environment& env, const CloneRequest& request) {
                    : fail(ErrorKind::conflict, fmt::format("VM {} already exists", request.name));
     }
     const Subject subject = TRY(find_subject(work->topology, "vm:" + request.vm));
-    if (subject.disks.size() != 1) {
+    const bool has_firmware = site::is_firmware_volume(subject.disks.back());
+    if (subject.disks.size() != (has_firmware ? 2U : 1U)) {
         return fail(ErrorKind::conflict,
                     request.vm + " has several disks: back it up, restore them with --to, and add "
                                  "the VM with its own domain XML");
     }
     TRY(work->storage.fill({request.to}, {{"", subject.disks.front().bytes}}, false));
-    const auto copy = [work, subject, request]() -> Status {
+    // The clone needs the boot entries and Secure Boot keys, but must not share the TPM's identity.
+    const auto original = std::make_shared<firmware::MemoryVolume>();
+    if (has_firmware) {
+        addition.uefi_variables = [original] {
+            return firmware::load(*original, firmware::Part::variables);
+        };
+    }
+    const auto copy = [work, subject, request, original]() -> Status {
         const Snapshots taken = TRY(work->storage.take(subject, backup::temporary, request.freeze));
         const Images images = TRY(work->storage.images(subject, taken));
-        TRY(work->storage.fill({request.to}, images, true));
+        if (images.size() > 1) {
+            original->image = TRY(images.back().read(0));
+        }
+        TRY(work->storage.fill({request.to}, {images.front()}, true));
         return work->storage.discard();
     };
     Plan steps = TRY(plan(env, addition));

@@ -10,6 +10,7 @@
 #include <twinsite/operations/kept_hosts.hpp>
 #include <twinsite/operations/move_disk.hpp>
 #include <twinsite/operations/names.hpp>
+#include <twinsite/site/firmware_state.hpp>
 #include <twinsite/site/marks.hpp>
 
 #include <fmt/format.h>
@@ -114,6 +115,26 @@ Status record_in_topology(Environment& env, const site::Vm& vm, const site::Disk
                            : fail(ErrorKind::conflict, loaded.findings.front().problem);
 }
 
+/// Makes the guest's host write to the firmware volume that LIVE names.
+Status select_firmware_volume(Session& host, const site::Xml& live) {
+    return host.execute({firmware_state::program, "switch"}, site::to_text(live));
+}
+
+/// The guest is paused, so both volumes are current afterwards. The metadata says which one counts.
+Status pivot_firmware_volume(Session& host, const site::Xml& domain, const site::Xml& disk) {
+    site::Xml live = TRY(live_domain(host, domain));
+    site::Xml* current = site::firmware_disk(live);
+    if (current == nullptr) {
+        return fail(ErrorKind::conflict, "the guest is running without a firmware volume");
+    }
+    *current = disk;
+    TRY(select_firmware_volume(host, live));
+    return host.execute(
+        virsh("metadata", domain,
+              {firmware_state::namespace_uri, "--live", "--key", firmware_state::namespace_prefix,
+               "--set", site::to_text(site::Xml{"state", {}, {disk}})}));
+}
+
 } // namespace
 
 Result<std::string> with_moved_disk(std::string text, const site::Vm& vm,
@@ -173,7 +194,7 @@ Status Switchover::enter(Phase phase) {
                                   lacking.front()));
 }
 
-Status Switchover::begin() {
+Status Switchover::begin(const site::Xml& disk) {
     env_.reporter.activity(move_.host, "keep Pacemaker away from " + move_.vm);
     if (!TRY(guest_is(session_, domain_, "running"))) {
         return fail(ErrorKind::conflict, move_.vm + " was paused or stopped in the meantime");
@@ -183,6 +204,9 @@ Status Switchover::begin() {
     env_.reporter.activity(move_.host, "pause " + move_.vm);
     TRY(session_.execute(virsh("suspend", domain_)));
     env_.reporter.activity(move_.host, fmt::format("switch {} to {}", move_.device, move_.to));
+    if (move_.device == firmware_state::device) {
+        return pivot_firmware_volume(session_, domain_, disk);
+    }
     return session_.execute(virsh("blockjob", domain_, {move_.device, "--pivot"}));
 }
 
@@ -195,6 +219,9 @@ Result<Guest> Switchover::end_copy() {
         }
         site::Xml live = TRY(live_domain(session_, domain_));
         const site::Xml* disk = site::disk_called(live, move_.device);
+        if (disk != nullptr && move_.device == firmware_state::device) {
+            TRY(select_firmware_volume(session_, live));
+        }
         if (disk == nullptr || disk->child("mirror") == nullptr) {
             const auto on_new = std::ranges::count(site::domain_disks(topology_, live), move_.to,
                                                    &site::DomainDisk::place);

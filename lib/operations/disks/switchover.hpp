@@ -35,7 +35,8 @@ public:
         , move_(std::move(move)) {}
 
     /// The copy has caught up: the guest is paused, and gets the new disk.
-    Status begin();
+    /// DISK: its <disk>.
+    Status begin(const site::Xml& disk);
     /// Returns a sentence: which disk counts. Afterwards the VM has no mark, unless it is an error.
     Result<std::string> end();
 

@@ -261,6 +261,8 @@ Result<Plan> plan(Environment& env, const AddVmRequest& request) {
     } else {
         env.reporter.warning("notice: CPU models not compared: " + findings.error().message);
     }
+    result.append(TRY(plan_firmware(env, design->storage.topology, request, design->firmware,
+                                    design->guest.domain)));
     result.append(TRY(plan_iso_copies(env, topology, design->isos)));
     result.add(definition_step(env, *design, add_vm));
     result.append(plan_distribution(env, complete, design->files));

@@ -6,6 +6,7 @@
 #include <twinsite/base/text.hpp>
 #include <twinsite/site/domain.hpp>
 #include <twinsite/site/domain_edit.hpp>
+#include <twinsite/site/firmware_state.hpp>
 #include <twinsite/site/hardware_edit.hpp>
 #include <twinsite/site/xen.hpp>
 
@@ -54,6 +55,10 @@ public:
                           std::back_inserter(disks));
         const auto known = names_of("disk");
         std::erase_if(disks, [&](auto& each) { return each.device != word && each.place != word; });
+        if (std::ranges::any_of(disks, site::is_firmware_volume)) {
+            return bad_request(word +
+                               " holds the UEFI variables and TPM state, and cannot be removed");
+        }
         const std::string place = choose(disks.empty() ? word : disks.front().place);
         if (disks.empty() && !repeats_choice_ &&
             std::ranges::count(change_.vm.disks(), word) == 0) {
@@ -313,7 +318,7 @@ Status design_vm_change(Environment& env, const SetVmRequest& request, VmChange&
     if (!any && change.goal.requested.empty()) {
         return bad_request("specify what to change, such as --memory, --cpus or --add-disk");
     }
-    if (!change.detached.empty() && site::domain_disks(change.storage, domain).empty()) {
+    if (!change.detached.empty() && site::guest_disks(change.storage, domain).empty()) {
         return bad_request(fmt::format(
             "{0} would have no disk left; to remove the VM, use \"twinsite vm remove {0}\"",
             change.vm.name));

@@ -4,11 +4,13 @@
 
 #include <twinsite/base/file.hpp>
 #include <twinsite/base/text.hpp>
+#include <twinsite/firmware/record.hpp>
 #include <twinsite/operations/disks/guests.hpp>
 #include <twinsite/site/datastore.hpp>
 #include <twinsite/site/disk_move.hpp>
 #include <twinsite/site/domain.hpp>
 #include <twinsite/site/domain_edit.hpp>
+#include <twinsite/site/firmware_state.hpp>
 #include <twinsite/site/hardware_edit.hpp>
 
 #include <fmt/format.h>
@@ -119,7 +121,7 @@ Status attach_additional_disks(const VmDesign& design, site::Xml& domain) {
     const site::Topology& topology = design.storage.topology;
     for (const DesignedDisk& each : std::span(design.disks).subspan(1)) {
         const NamedDisk disk = TRY(find_disk(topology, each.name));
-        auto foreign = site::domain_disks(topology, domain);
+        auto foreign = site::guest_disks(topology, domain);
         std::erase_if(foreign, [](const site::DomainDisk& one) { return one.volume != nullptr; });
         if (each.image && !foreign.empty() && each.on_datastore) {
             site::set_image_source(*site::disk_called(domain, foreign.front().device), *disk.lun,
@@ -177,6 +179,19 @@ Status design_vm_hardware(const VmDesign& design, const AddVmRequest& add, site:
     return {};
 }
 
+Status design_vm_firmware(Environment& env, VmDesign& design, const AddVmRequest& add,
+                          site::Xml& domain) {
+    design.firmware =
+        TRY(design_firmware(env, design.storage.topology, add, design.disks.front().name, domain));
+    if (const std::string& name = design.firmware.volume; !name.empty()) {
+        TRY(design_vm_disk(env, design, name, {"", firmware::volume_mib}, design.firmware.is_new));
+        const NamedDisk disk = TRY(find_disk(design.storage.topology, name));
+        TRY(check_holds_firmware(*disk.lun));
+        site::set_firmware_volume(domain, *disk.lun, *disk.volume);
+    }
+    return {};
+}
+
 Result<DomainFile> original_domain(Environment& env, const site::Topology& topology,
                                    const AddVmRequest& add) {
     if (!add.like.empty()) {
@@ -223,6 +238,7 @@ Status design_vm_domain(Environment& env, VmDesign& design, const AddVmRequest& 
     TRY(design_vm_hardware(design, add, domain));
     TRY(add.adjust_domain ? add.adjust_domain(domain) : Status());
     site::complete_identity(domain, system_random);
+    TRY(design_vm_firmware(env, design, add, domain));
     site::add_target_logins(domain, topology);
     site::apply_failover_settings(domain);
     if (!add.cloud_init.empty() || site::has_seed_image(domain, add.like)) {

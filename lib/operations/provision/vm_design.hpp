@@ -3,6 +3,7 @@
 
 #include "lib/operations/provision/image.hpp"
 #include "lib/operations/provision/stages.hpp"
+#include "lib/operations/provision/vm_firmware.hpp"
 #include "lib/operations/provision/vm_media.hpp"
 
 #include <twinsite/operations/domains.hpp>
@@ -24,6 +25,7 @@ struct VmDesign {
     Edit add_volumes = unchanged;
     EditedTopology storage; ///< with those volumes, but without the VM
     std::vector<IsoImage> isos;
+    FirmwareDesign firmware; ///< its volume is the last of the disks
     site::VmDomain guest;
     PendingFiles files; ///< the domain XML and any cloud-init image
 };

@@ -133,6 +133,7 @@ Result<AddVmRequest> addition_for(const ImportJob& job, bool converted) {
         add.macs.push_back(nic.mac);
     }
     add.firmware = machine.firmware();
+    add.firmware_volume = request.firmware_volume;
     add.osinfo = drivers.windows ? "win2k19" : add.osinfo; // local time and Hyper-V features
     for (std::size_t i = 0; i < machine.disks.size(); ++i) {
         add.more_disks.push_back(
@@ -308,6 +309,9 @@ Status add_converted_vm(Environment& env, const AddVmRequest& add) {
 Result<Plan> plan(Environment& env, const ImportVmRequest& request) {
     if (request.site.empty() == request.lun.empty()) {
         return bad_request("specify where to create the VM's volumes, with either --site or --lun");
+    }
+    if (TRY(load_topology(env)).xen()) {
+        return bad_request("vm import converts guests for KVM only");
     }
     Step addition{.node = env.node,
                   .name =

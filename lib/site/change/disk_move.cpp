@@ -7,6 +7,7 @@
 #include <twinsite/site/datastore.hpp>
 #include <twinsite/site/disk_move.hpp>
 #include <twinsite/site/domain_edit.hpp>
+#include <twinsite/site/firmware_state.hpp>
 #include <twinsite/site/marks.hpp>
 
 #include <fmt/format.h>
@@ -54,7 +55,8 @@ Result<DomainDisk> choose_disk(const Topology& topology, const Xml& domain,
     std::vector<std::string> all;
     for (const DomainDisk& disk : domain_disks(topology, domain)) {
         all.push_back(fmt::format("{} on {}", disk.device, disk.place));
-        if (which.empty() || which == disk.device || which == disk.place) {
+        if ((which.empty() && !is_firmware_volume(disk)) || which == disk.device ||
+            which == disk.place) {
             named.push_back(disk);
         }
     }
@@ -181,7 +183,7 @@ Xml* disk_called(Xml& domain, std::string_view device) {
             return &disk;
         }
     }
-    return nullptr;
+    return device == firmware_state::device ? firmware_disk(domain) : nullptr;
 }
 
 Xml moved_disk(Xml disk, const DiskMove& move, const Lun& lun, const Volume& volume) {

@@ -4,6 +4,7 @@
 
 #include <twinsite/site/addition.hpp>
 #include <twinsite/site/domain_edit.hpp>
+#include <twinsite/site/firmware_state.hpp>
 #include <twinsite/site/xen.hpp>
 
 #include <fmt/format.h>
@@ -122,7 +123,7 @@ std::string chap_secret_usage(const Lun& lun) {
 }
 
 bool uses_chap_secret(const Xml& domain, const Lun& lun) {
-    return std::ranges::any_of(devices_of(domain), [&](const Xml& device) {
+    return std::ranges::any_of(devices_and_firmware_disk(domain), [&](const Xml& device) {
         const Xml& auth = child_or_empty(child_or_empty(device, "source"), "auth");
         return child_or_empty(auth, "secret").get("usage") == chap_secret_usage(lun);
     });
@@ -132,9 +133,14 @@ void add_target_logins(Xml& domain, const Topology& topology) {
     const std::string name = child_or_empty(domain, "name").text;
     const std::string default_initiator =
         "iqn.2008-11.org.linux-kvm:" + child_or_empty(domain, "uuid").text;
+    auto& devices = domain.ensure("devices").children;
+    std::vector<std::reference_wrapper<Xml>> disks(devices.begin(), devices.end());
+    if (Xml* firmware = firmware_disk(domain)) {
+        disks.emplace_back(*firmware);
+    }
     for (const Disk& volume : all_disks(topology)) {
         const Target& target = volume.lun.target;
-        for (Xml& disk : domain.ensure("devices").children) {
+        for (Xml& disk : disks) {
             Xml* source = disk.child("source");
             if (source == nullptr || !names_target_of(*source, volume)) {
                 continue;

@@ -4,6 +4,7 @@
 
 #include <twinsite/base/text.hpp>
 #include <twinsite/site/check.hpp>
+#include <twinsite/site/firmware_state.hpp>
 #include <twinsite/site/times.hpp>
 
 #include <fmt/format.h>
@@ -222,8 +223,7 @@ std::vector<Finding> check_initiator(const Topology& topology, const Vm& vm, con
 std::vector<Finding> check_domain(const Topology& topology, const Vm& vm, const Xml& domain) {
     std::vector<Finding> findings;
     const auto own = disks_of(topology, vm);
-    const Xml* devices = domain.child("devices");
-    for (const Xml& disk : devices == nullptr ? std::vector<Xml>{} : devices->children) {
+    for (const Xml& disk : devices_and_firmware_disk(domain)) {
         if (!is_data_disk(disk)) {
             continue;
         }

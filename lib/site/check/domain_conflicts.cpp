@@ -4,6 +4,7 @@
 #include <twinsite/site/check.hpp>
 #include <twinsite/site/datastore.hpp>
 #include <twinsite/site/domain_check.hpp>
+#include <twinsite/site/firmware_state.hpp>
 #include <twinsite/site/xen.hpp>
 
 #include <fmt/format.h>
@@ -58,7 +59,7 @@ void check_disk_overlaps(const Topology& topology, const std::vector<VmDomain>& 
     const auto volumes = all_disks(topology);
     std::map<std::string, std::vector<DiskWriter>> writers;
     for (const VmDomain& each : domains) {
-        for (const Xml& disk : devices_of(each.domain)) {
+        for (const Xml& disk : devices_and_firmware_disk(each.domain)) {
             const Xml* source = disk.child("source");
             if (!is_data_disk(disk) || source == nullptr || disk.child("readonly") != nullptr ||
                 disk.child("transient") != nullptr) {

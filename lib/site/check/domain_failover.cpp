@@ -3,6 +3,7 @@
 
 #include <twinsite/base/text.hpp>
 #include <twinsite/site/domain_check.hpp>
+#include <twinsite/site/firmware_state.hpp>
 #include <twinsite/site/xen.hpp>
 
 #include <fmt/format.h>
@@ -96,19 +97,12 @@ void check_host_state(const Vm& vm, const Xml& domain, std::vector<Finding>& fin
         findings.push_back({"vm-tied-to-host", Severity::notice, vm.config,
                             fmt::format("{} {}", vm.name, problem), remedy});
     };
-    const Xml& os = child_or_empty(domain, "os");
-    const Xml& loader = child_or_empty(os, "loader");
-    if ((os.get("firmware") == "efi" || loader.get("type") == "pflash" ||
-         os.child("nvram") != nullptr) &&
-        loader.get("stateless") != "yes" && child_or_empty(os, "nvram").get("type") != "network") {
-        notice("keeps its UEFI variables in a file on its host, which is not mirrored",
-               "Put the NVRAM file on a file system that all hosts share.");
+    const char* add_volume = "Give it a firmware volume: see docs/admin/uefi-tpm.md.";
+    if (has_nvram_file(domain) && !has_firmware_volume(domain)) {
+        notice("keeps its UEFI variables in a file on its host, which is not mirrored", add_volume);
     }
-    for (const Xml& device : devices_of(domain)) {
-        if (device.name == "tpm" && child_or_empty(device, "backend").get("type") == "emulator") {
-            notice("keeps its TPM state on its host, where it is not mirrored",
-                   "Put /var/lib/libvirt/swtpm on a file system that all hosts share.");
-        }
+    if (has_emulated_tpm(domain) && !has_firmware_volume(domain)) {
+        notice("keeps its TPM state on its host, where it is not mirrored", add_volume);
     }
     if (const Xml& cpu = child_or_empty(domain, "cpu");
         cpu.has("mode") && cpu.get("mode") != "custom") {

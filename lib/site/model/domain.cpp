@@ -6,6 +6,7 @@
 #include <twinsite/base/text.hpp>
 #include <twinsite/site/datastore.hpp>
 #include <twinsite/site/domain.hpp>
+#include <twinsite/site/firmware_state.hpp>
 
 #include <fmt/format.h>
 
@@ -196,8 +197,7 @@ bool DomainDisk::overlaps(const DomainDisk& other) const {
 std::vector<DomainDisk> domain_disks(const Topology& topology, const Xml& domain) {
     std::vector<DomainDisk> found;
     const auto known = all_disks(topology);
-    const Xml* devices = domain.child("devices");
-    for (const Xml& element : devices == nullptr ? std::vector<Xml>{} : devices->children) {
+    for (const Xml& element : devices_and_firmware_disk(domain)) {
         const Xml* source = element.child("source");
         const Xml* target = element.child("target");
         if (!is_data_disk(element) || source == nullptr || target == nullptr) {

@@ -1,6 +1,7 @@
 #include "lib/site/model/domain_elements.hpp"
 
 #include <twinsite/base/text.hpp>
+#include <twinsite/site/firmware_state.hpp>
 #include <twinsite/site/hardware.hpp>
 
 #include <fmt/format.h>
@@ -111,7 +112,7 @@ std::vector<HardwareItem> hardware_of(const Topology& topology, const Xml& domai
             items.push_back({"nic", hardware_name(device), hardware_source(device, "other")});
         }
     }
-    for (const DomainDisk& disk : domain_disks(topology, domain)) {
+    for (const DomainDisk& disk : guest_disks(topology, domain)) {
         items.push_back({"disk", disk.device, disk.place});
     }
     for (const Xml& device : devices_of(domain)) {
