@@ -167,7 +167,8 @@ Status XenDomains::signal(const DomainIdentity& identity, KillMode /*mode*/) {
     if (!guest) {
         return {};
     }
-    return run({"xl", "destroy", std::to_string(guest->xen_id)}, xl_destroy_timeout)
+    return run({"xl", "destroy", std::to_string(guest->xen_id)},
+               std::min(xl_destroy_timeout, deadline_.left(clock_) / 2))
         .map([](const std::string&) {});
 }
 
