@@ -73,16 +73,16 @@ TEST_P(Page, is_well_formed_and_fits_a_terminal) {
         << "a value was not filled in";
 }
 
-INSTANTIATE_TEST_SUITE_P(Manual, Page,
-                         ::testing::Values("drbd-handler.8", "fence_arbiter.8", "fence_netpdu.8",
-                                           "twinsite-arbiter.8", "twinsite-lab.8",
-                                           "ocf_twinsite_iscsi-target.7", "ocf_twinsite_mirror.7",
-                                           "ocf_twinsite_vip.7", "ocf_twinsite_vm.7",
-                                           "twinsite-topology.5", "twinsite.8", "twinsited.8"),
-                         [](const auto& page) {
-                             return std::regex_replace(std::string(page.param), std::regex("\\W"),
-                                                       "_");
-                         });
+INSTANTIATE_TEST_SUITE_P(
+    Manual, Page,
+    ::testing::Values("drbd-handler.8", "fence_arbiter.8", "fence_netpdu.8", "twinsite-arbiter.8",
+                      "twinsite-lab.8", "ocf_twinsite_iscsi-target.7", "ocf_twinsite_mirror.7",
+                      "ocf_twinsite_vip.7", "ocf_twinsite_vm.7", "ocf_twinsite_iscsi-initiator.7",
+                      "ocf_twinsite_nfs-mount.7", "ocf_twinsite_nfs-server.7",
+                      "twinsite-multipath.8", "twinsite-topology.5", "twinsite.8", "twinsited.8"),
+    [](const auto& page) {
+        return std::regex_replace(std::string(page.param), std::regex("\\W"), "_");
+    });
 
 TEST(Manual, names_every_command_and_option_of_twinsite) {
     const std::string help = run_twinsite({"--help"}).out;
@@ -102,7 +102,8 @@ TEST(Manual, names_every_command_and_option_of_twinsite) {
 }
 
 TEST(Manual, names_every_parameter_of_the_agents) {
-    for (const std::string agent : {"iscsi-target", "mirror", "vip", "vm"}) {
+    for (const std::string agent :
+         {"iscsi-initiator", "iscsi-target", "mirror", "nfs-mount", "nfs-server", "vip", "vm"}) {
         expect_words("ocf_twinsite_" + agent + ".7",
                      found(run_agent(agent, "meta-data").out, "<parameter name=\"([^\"]+)"));
     }
