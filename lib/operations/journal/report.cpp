@@ -59,6 +59,10 @@ public:
         TRY(collect("lvm.txt", {"lvs", "--all"}));
         TRY(collect("domains.txt", {"virsh", "--readonly", "list", "--all"}));
         TRY(collect("kernel.txt", {"dmesg"}));
+        if (std::ranges::any_of(topology_.luns, &site::Lun::multipath)) {
+            TRY(collect("multipath.txt", {"multipathd", "show", "topology"}));
+            TRY(collect("iscsi-sessions.txt", {"iscsiadm", "--mode", "session", "--print", "1"}));
+        }
         TRY(make_state_folder(top_ / "domains"));
         for (const site::Vm& vm : topology_.vms) {
             const auto xml = read_file(vm.config);
