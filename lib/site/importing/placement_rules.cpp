@@ -40,7 +40,8 @@ std::vector<std::string> listed_in(const Xml& constraint, const char* part, cons
 
 bool is_placement_rule(std::string_view id) {
     return id.starts_with(yield_prefix) || id.starts_with(cib::allowed_hosts_prefix) ||
-           id.starts_with(cib::avoid_prefix) || anti_affinity_with_id(id);
+           id.starts_with(cib::avoid_prefix) || id.starts_with(cib::unscored_prefix) ||
+           anti_affinity_with_id(id);
 }
 
 void import_placement_rules(Working& work) {

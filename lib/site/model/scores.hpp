@@ -39,8 +39,9 @@ struct Scores {
     int lun_healthy = 1600;
     /// For every good copy but a drained one: more than all of these together.
     int lun_not_drained = 4000;
-    /// Against a copy whose fixed portals cannot run: more than all of the above together.
-    int lun_with_portals = 7200;
+    /// Pacemaker adds it where a LUN's fixed portals run, and subtracts it elsewhere. Twice this is
+    /// more than all of the above together, and still does not promote a worse copy.
+    int lun_with_portals = 3600;
     int lun_member_stickiness = 0;
     /// For the members of a remote node's site, to hold the connection to it.
     int connection_home = 100;

@@ -1,5 +1,6 @@
 // The clones of a LUN with fixed portals, and their constraints.
 #include "lib/site/render/cib_parts.hpp"
+#include "lib/site/render/cib_rules.hpp"
 
 #include <twinsite/site/ids.hpp>
 
@@ -30,6 +31,28 @@ Xml colocation_with_portals(const std::string& resource, const Lun& lun, const s
             {}};
 }
 
+/// The colocation with the portals alone would promote a replica that has no promotion score. The
+/// home site is exempt, as for other LUNs: a Primary there survives a brief loss of its score.
+Xml unscored_unpromoted(const Lun& lun) {
+    const std::string id = std::string(unscored_prefix) + mirror_clone_id(lun.name);
+    Xml rule{
+        "rule",
+        {{"id", id + "-rule"}, {"role", "Promoted"}, {"boolean-op", "and"}, {"score", "-INFINITY"}},
+        {}};
+    rule.add({"expression",
+              {{"id", id + "-rule-expr"},
+               {"attribute", "master-" + mirror_id(lun.name)},
+               {"operation", "not_defined"}},
+              {}});
+    rule.add({"expression",
+              {{"id", id + "-rule-expr-1"},
+               {"attribute", std::string(site_attribute)},
+               {"operation", "ne"},
+               {"value", lun.home}},
+              {}});
+    return {"rsc_location", {{"id", id}, {"rsc", mirror_clone_id(lun.name)}}, {rule}};
+}
+
 } // namespace
 
 Xml path_order(const std::string& first, const std::string& then, const char* kind) {
@@ -57,6 +80,7 @@ void add_portals(const Lun& lun, Xml standby, const Scores& scores, Section& res
     Xml promotion = colocation_with_portals(mirror, lun, std::to_string(scores.lun_with_portals));
     promotion.set("rsc-role", "Promoted");
     constraints.add(std::move(promotion));
+    constraints.add(unscored_unpromoted(lun));
 }
 
 void add_host_clone(const Topology& topology, Xml member, Section& resources,

@@ -5,6 +5,7 @@
 
 namespace twinsite::site::cib {
 
+inline constexpr std::string_view unscored_prefix = "twinsite-unscored-";
 inline constexpr std::string_view allowed_hosts_prefix = "twinsite-allowed-";
 /// The colocation of two partners.
 inline constexpr std::string_view avoid_prefix = "twinsite-avoid-";

@@ -77,9 +77,12 @@ std::string location_text(const Xml& constraint) {
     text += fmt::format(" {}:", score(rule->get("score")));
     bool first = true;
     for (const Xml& expression : rule->children) {
-        text += fmt::format("{} {} {} {}", first ? "" : fmt::format(" {}", rule->get("boolean-op")),
-                            expression.get("attribute"), expression.get("operation"),
-                            crmsh_word(expression.get("value")));
+        text += first ? "" : fmt::format(" {}", rule->get("boolean-op"));
+        text +=
+            expression.has("value")
+                ? fmt::format(" {} {} {}", expression.get("attribute"), expression.get("operation"),
+                              crmsh_word(expression.get("value")))
+                : fmt::format(" {} {}", expression.get("operation"), expression.get("attribute"));
         first = false;
     }
     return text + "\n";

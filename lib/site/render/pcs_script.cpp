@@ -92,6 +92,11 @@ std::string rule_text(const Xml& rule, PcsSyntax syntax) {
     };
     std::vector<std::string> expressions;
     for (const Xml& each : rule.children) {
+        if (!each.has("value")) {
+            expressions.push_back(
+                fmt::format("{} {}", each.get("operation"), word(each.get("attribute"))));
+            continue;
+        }
         expressions.push_back(fmt::format("{} {} {}", word(each.get("attribute")),
                                           each.get("operation"), word(each.get("value"))));
     }

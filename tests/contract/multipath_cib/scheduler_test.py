@@ -160,6 +160,10 @@ class Commands(unittest.TestCase):
         set_attribute("rz1-a", "fail-count-portals_red#start_0", "INFINITY")
         self.assertEqual(transition(), {"Stop target_red", "Stop portals_red"})
 
+    def test_open_portals_do_not_promote_a_replica_without_a_score(self) -> None:
+        run("crm_attribute", "-N", "rz2-a", "-l", "reboot", "-n", "master-mirror_red", "-D")
+        self.assertNotIn("Promote mirror_red", transition("--node-fail=rz1-a"))
+
     def test_the_kind_of_a_lun_cannot_change_under_running_vms(self) -> None:
         topology = example()
         del topology["luns"]["red"]["target"]["portals"]
