@@ -1,6 +1,7 @@
 // A guest that consists of one EFI program. It keeps a counter in a UEFI variable and another in a
 // TPM NV index. At boot it prints both to the serial port; each "+" received there increments them,
-// and "?" prints them again. It powers off when the ACPI power button is pressed.
+// "u" and "t" only one, and "?" prints them again. It powers off when the ACPI power button is
+// pressed.
 #include <stdint.h>
 
 typedef uint64_t(__attribute__((ms_abi)) * Service)();
@@ -77,9 +78,12 @@ static uint8_t uefi_counter(Service* runtime) {
     return value;
 }
 
-static void increment(Service* runtime) {
+static void increment_uefi(Service* runtime) {
     const uint8_t next = uefi_counter(runtime) + 1;
     runtime[set_variable](variable_name, &vendor, 7, sizeof next, &next); // non-volatile
+}
+
+static void increment_tpm(void) {
     tpm_command(nv_define_space, 0);
     tpm_command(nv_write, tpm_counter() + 1);
 }
@@ -96,10 +100,13 @@ __attribute__((ms_abi)) uint64_t efi_main(__attribute__((unused)) void* image, S
     system[boot_services][set_watchdog_timer](0UL, 0UL, 0UL, (void*)0);
     system[boot_services][locate_protocol](&tcg2, (void*)0, &tpm);
     for (uint16_t key[2] = {0, '?'}; !power_button_pressed();) {
-        if (key[1] == '+') {
-            increment(runtime);
+        if (key[1] == '+' || key[1] == 'u') {
+            increment_uefi(runtime);
         }
-        if (key[1] == '+' || key[1] == '?') {
+        if (key[1] == '+' || key[1] == 't') {
+            increment_tpm();
+        }
+        if (key[1] != 0) {
             print_value("\r\nuefi=", uefi_counter(runtime));
             print_value(" tpm=", tpm_counter());
             print("\r\n");
