@@ -184,6 +184,14 @@ std::vector<Parameter> alua_parameters() {
          .longdesc = "Determines the relative target port IDs, which must differ between the "
                      "targets on a node. The default is derived from the target name.",
          .high = target::highest_alua_id},
+        {.name = "check_link_status",
+         .type = Type::boolean,
+         .shortdesc = "Fail if the links of all portals are down",
+         .longdesc =
+             "With alua_role=active, start and monitor fail if none of this node's portal "
+             "addresses is on an interface with a carrier, so that the other node takes over.",
+         .default_value = "true",
+         .reloadable = true},
     };
 }
 

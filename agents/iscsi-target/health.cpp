@@ -12,6 +12,7 @@
 #include <arpa/inet.h>
 #include <fmt/format.h>
 #include <ifaddrs.h>
+#include <net/if.h>
 #include <netinet/in.h>
 
 #include <algorithm>
@@ -142,7 +143,9 @@ std::string LocalBackingWatch::warning(const target::Specification& wanted, unsi
     return errors_of(wanted.iqn, names);
 }
 
-Result<std::set<std::string>> SystemLocalAddresses::all() {
+namespace {
+
+Result<std::set<std::string>> addresses_with(unsigned interface_flags) {
     ifaddrs* first = nullptr;
     if (::getifaddrs(&first) != 0) {
         return fail(error_from_errno(errno, "getifaddrs"));
@@ -150,7 +153,7 @@ Result<std::set<std::string>> SystemLocalAddresses::all() {
     const CHandle<ifaddrs, ::freeifaddrs> owner(first);
     std::set<std::string> addresses;
     for (const ifaddrs* one = first; one != nullptr; one = one->ifa_next) {
-        if (one->ifa_addr == nullptr) {
+        if (one->ifa_addr == nullptr || (one->ifa_flags & interface_flags) != interface_flags) {
             continue;
         }
         const int family = one->ifa_addr->sa_family;
@@ -167,6 +170,16 @@ Result<std::set<std::string>> SystemLocalAddresses::all() {
         }
     }
     return addresses;
+}
+
+} // namespace
+
+Result<std::set<std::string>> SystemLocalAddresses::all() {
+    return addresses_with(0);
+}
+
+Result<std::set<std::string>> connected_addresses() {
+    return addresses_with(IFF_UP | IFF_RUNNING);
 }
 
 std::vector<target::Portal> absent_portals(const std::vector<target::Portal>& portals,

@@ -72,6 +72,9 @@ public:
     Result<std::set<std::string>> all() override;
 };
 
+/// The local addresses on interfaces that are up and have a carrier.
+Result<std::set<std::string>> connected_addresses();
+
 /// Those of PORTALS whose address is not among ADDRESSES. Wildcards and 127.0.0.0/8 always are.
 std::vector<target::Portal> absent_portals(const std::vector<target::Portal>& portals,
                                            const std::set<std::string>& addresses);

@@ -121,6 +121,24 @@ ocf::Outcome look(Assembly& assembly, ocf::Outcome (TargetAgent::*action)()) {
     return (agent.*action)();
 }
 
+/// A node that has lost all fabrics must not keep the active role.
+Status check_links(Assembly& assembly) {
+    const ocf::Request& request = assembly.request;
+    if (request.values.text("alua_role") != "active" ||
+        !request.values.boolean("check_link_status")) {
+        return {};
+    }
+    const auto portals = TRY(iscsi_target::local_specification(request)).portals;
+    const Deadline patience = request.deadline.within(assembly.clock, Milliseconds(3000));
+    const bool connected = poll_until(assembly.clock, patience, Milliseconds(100), [&] {
+        const auto addresses = iscsi_target::connected_addresses();
+        return !addresses || iscsi_target::absent_portals(portals, *addresses) != portals;
+    });
+    return connected ? Status()
+                     : fail(ErrorKind::unreachable,
+                            "no portal address is on an interface with a carrier");
+}
+
 /// In the background, because replacing a table waits while the mirror suspends I/O.
 void adopt_grown_devices(Assembly& assembly, const FileDescriptor& lock) {
     const auto grown = iscsi_target::specification_of(assembly.request.values)
@@ -150,6 +168,9 @@ ocf::Outcome monitor_alua(Assembly& assembly) {
     }
     ocf::Outcome outcome = look(assembly, &TargetAgent::monitor);
     if (ocf::is_running(outcome.code)) {
+        if (const auto linked = check_links(assembly); !linked) {
+            return ocf::Outcome::of(linked.error());
+        }
         adopt_grown_devices(assembly, *lock);
     }
     return outcome;
@@ -198,6 +219,11 @@ ocf::Outcome change(Assembly& assembly, ocf::Outcome (TargetAgent::*action)()) {
     return outcome;
 }
 
+ocf::Outcome start(Assembly& assembly) {
+    const auto linked = check_links(assembly);
+    return linked ? change(assembly, &TargetAgent::start) : ocf::Outcome::of(linked.error());
+}
+
 ocf::Outcome stop(Assembly& assembly) {
     if (!target::check_iscsi_name(assembly.request.values.text("iqn"))) {
         // It only says so, and no file can have that name.
@@ -216,7 +242,7 @@ ocf::Outcome stop(Assembly& assembly) {
 
 ocf::ActionTable make_agent(const ocf::Request& request) {
     const auto assembly = std::make_shared<Assembly>(request);
-    return {{"start", [assembly] { return change(*assembly, &TargetAgent::start); }},
+    return {{"start", [assembly] { return start(*assembly); }},
             {"stop", [assembly] { return stop(*assembly); }},
             {"reload-agent", [assembly] { return change(*assembly, &TargetAgent::reload); }},
             {"monitor", [assembly] { return monitor(*assembly); }},

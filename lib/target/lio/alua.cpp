@@ -42,9 +42,10 @@ public:
             auto loop = TRY(block::attach_loop(memory, {0, bytes, block_size}));
             loops_.emplace(block_size, std::move(loop));
         }
-        // Offset 0, never up, always down.
+        // Offset 0, never up, always down, no features. Without that last count, some kernels
+        // since 6.4 let reads through.
         return block::set_mapping(
-            name, {sectors, placeholder_type, loops_.at(block_size).path + " 0 0 1"});
+            name, {sectors, placeholder_type, loops_.at(block_size).path + " 0 0 1 0"});
     }
 
 private:

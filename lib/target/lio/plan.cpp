@@ -285,14 +285,14 @@ private:
             wanted_.initiators, [&](const Initiator& one) { return acl_name(one.name) == name; });
         const Initiator initiator = listed == wanted_.initiators.end() ? Initiator{name} : *listed;
         folder(path, fmt::format("initiator {}", initiator.name));
+        if (wanted_.alua) { // the minimum: a host retries a silent session's writes on another path
+            write(path + "/attrib/nopin_timeout", "3", "session timeouts");
+            write(path + "/attrib/nopin_response_timeout", "3", "session timeouts");
+        }
         if (const auto client = std::ranges::find(wanted_.clients, name, &Client::name);
             client != wanted_.clients.end()) {
             client_acl(*client, path);
             return;
-        }
-        if (wanted_.alua) { // the minimum: a host retries a silent session's writes on another path
-            write(path + "/attrib/nopin_timeout", "3", "session timeouts");
-            write(path + "/attrib/nopin_response_timeout", "3", "session timeouts");
         }
         credentials(path + "/auth",
                     initiator.incoming.empty() ? wanted_.incoming : initiator.incoming,

@@ -36,6 +36,7 @@ def check_standby() -> Session:
     assert (session.disk() / "queue/write_cache").read_text() == "write back\n"
     assert group_states(session) == ["2", "0", "2"]
     expect(session.write(), NOT_READY, "standby")
+    expect(attempt("dd", "if=/dev/dm-1", "of=/dev/null", "iflag=direct", "count=1"), 1, "Input/output error")
     assert session.scsi("sg_persist", "--out", "--register", "--param-sark=1").returncode != 0
     assert active("start").returncode != 0  # the mirror is not promoted
     expect(active("stop"))
@@ -131,12 +132,21 @@ def check_removal() -> None:
 
 
 def check_first_node_without_grants() -> None:
-    TARGET.update(alua_portals="b=127.0.0.1 c=127.0.1.1", grant_lun="", clients="")
+    run("modprobe", "veth")
+    run("ip", "link", "add", "fabric", "up", "type", "veth", "peer", "name", "switch")
+    run("ip", "link", "set", "switch", "up")
+    run("ip", "address", "add", "192.0.2.1/32", "dev", "fabric")
+    TARGET.update(alua_portals="b=192.0.2.1 c=127.0.1.1", grant_lun="", clients="")
     expect(standby("start"))
     expect(active("start"), 1, "promoted")
     set_role("primary")
     expect(active("start"))
     expect(active("monitor", 10))
+    run("ip", "link", "set", "switch", "down")
+    wait_until(lambda: "NO-CARRIER" in run("ip", "link", "show", "fabric"))
+    expect(active("monitor"), 1, "carrier")
+    expect(active("start"), 1, "carrier")
+    expect(standby("monitor"))
 
 
 prepare_node([512, 512, 512, 4096])
