@@ -82,7 +82,7 @@ void apply_failover_settings(Xml& domain) {
             driver.set("discard", "unmap");
         }
     }
-    for (const IscsiTimeout& timeout : unsuitable_iscsi_timeouts(domain)) {
+    for (const IscsiTimeout& timeout : unsuitable_iscsi_timeouts(domain, true)) {
         set_qemu_variable(domain, timeout.name, std::to_string(timeout.value));
     }
 }

@@ -2,6 +2,7 @@
 
 #include "lib/site/model/domain_elements.hpp"
 
+#include <twinsite/base/datastore_layout.hpp>
 #include <twinsite/base/text.hpp>
 
 #include <algorithm>
@@ -19,11 +20,14 @@ std::string qemu_prefix(const Xml& domain) {
     return "qemu";
 }
 
-std::vector<IscsiTimeout> unsuitable_iscsi_timeouts(const Xml& domain) {
-    if (std::ranges::none_of(devices_of(domain), [](const Xml& device) {
+std::vector<IscsiTimeout> unsuitable_iscsi_timeouts(const Xml& domain, bool anticipate) {
+    if (std::ranges::none_of(devices_of(domain), [anticipate](const Xml& device) {
             const Xml& source = child_or_empty(device, "source");
+            const bool movable = source.get("dev").find("/dm-uuid-mpath-") != std::string::npos ||
+                                 source.get("file").starts_with(datastore::mount_point(""));
             return is_data_disk(device) &&
-                   (source.get("protocol") == "iscsi" || source.get("mode") == "direct");
+                   (source.get("protocol") == "iscsi" || source.get("mode") == "direct" ||
+                    (anticipate && movable));
         })) {
         return {};
     }

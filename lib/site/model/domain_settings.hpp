@@ -22,8 +22,9 @@ struct IscsiTimeout {
     std::int64_t highest = 0; ///< still acceptable
 };
 
-/// Those that are unset, disabled or too long. None if QEMU opens no iSCSI disk itself.
-std::vector<IscsiTimeout> unsuitable_iscsi_timeouts(const Xml& domain);
+/// Those that are unset, disabled or too long. None if QEMU opens no iSCSI disk itself, unless
+/// ANTICIPATE is set and a disk could be moved to one: a running QEMU cannot get them.
+std::vector<IscsiTimeout> unsuitable_iscsi_timeouts(const Xml& domain, bool anticipate = false);
 
 bool bypasses_host_cache(std::string_view cache_mode);
 

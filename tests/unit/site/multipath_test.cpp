@@ -7,6 +7,7 @@
 #include <twinsite/site/check.hpp>
 #include <twinsite/site/disk_move.hpp>
 #include <twinsite/site/domain_check.hpp>
+#include <twinsite/site/domain_edit.hpp>
 #include <twinsite/site/drain.hpp>
 #include <twinsite/site/ids.hpp>
 #include <twinsite/site/paths.hpp>
@@ -179,6 +180,12 @@ TEST_F(FixedPortals, a_vm_must_use_the_multipath_device) {
     EXPECT_THAT(findings(), HasSubstr("error vm-disk-not-on-lun"));
     disk.ensure("source") = {"source", {{"protocol", "iscsi"}, {"name", red.target.iqn}}, {}};
     EXPECT_THAT(findings(), HasSubstr("error vm-disk-unsafe"));
+}
+
+TEST_F(FixedPortals, a_vm_is_prepared_for_a_move_to_a_floating_address) {
+    Xml domain = domain_around(disk_on_red());
+    apply_failover_settings(domain);
+    EXPECT_THAT(to_text(domain), HasSubstr("LIBISCSI_TCP_USER_TIMEOUT"));
 }
 
 TEST_F(FixedPortals, vms_cannot_share_a_volume_even_read_only) {
