@@ -42,10 +42,10 @@ Status forget_lost_hosts(const std::filesystem::path& database, const Host& host
     const std::int64_t epoch = TRY(parse_integer(trim(answer), 1, INT64_MAX));
     std::string statements = "BEGIN;\n";
     for (const std::string& name : names) {
-        // A Linux client calls itself "Linux NFSv4.2 [UNIQUIFIER/]HOSTNAME".
+        // A Linux client calls itself "Linux NFSv4.2 [UNIQUIFIER/]HOSTNAME[.DOMAIN]".
         statements += fmt::format(
-            "DELETE FROM \"rec-{:016x}\" WHERE lower(CAST(id AS TEXT)) GLOB '*[ /]{}';\n", epoch,
-            name);
+            "DELETE FROM \"rec-{:016x}\" WHERE lower(CAST(id AS TEXT)) || '.' GLOB '*[ /]{}.*';\n",
+            epoch, name);
     }
     return host.run(sqlite, statements + "COMMIT;\n");
 }
