@@ -15,7 +15,7 @@ namespace {
 
 constexpr Milliseconds new_connection_timeout{10'000};
 constexpr Milliseconds idle_connection_timeout{2'000};
-constexpr Milliseconds longest_idle_connection = std::chrono::hours(1);
+constexpr Milliseconds longest_idle_connection = std::chrono::minutes(1);
 
 /// Stops once there is more than the parser accepts.
 std::string read_single_request() {
