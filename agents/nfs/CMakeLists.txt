@@ -1,4 +1,4 @@
-twinsite_library(nfs SOURCES client_records.cpp server.cpp server_network.cpp
+twinsite_library(nfs SOURCES client_records.cpp file_system.cpp server.cpp server_network.cpp
                  LINK twinsite_ocf twinsite_attrd twinsite_network twinsite_process twinsite_log)
 twinsite_program(agent_nfs_server OUTPUT nfs-server DESTINATION ${TWINSITE_AGENT_DIR}
                  SOURCES server_main.cpp LINK twinsite_nfs)

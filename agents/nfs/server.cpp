@@ -41,16 +41,6 @@ fs::path records_directory(const Server& server) {
     return fs::path(server.directory) / "clients";
 }
 
-std::vector<fs::path> directory_entries(const fs::path& directory) {
-    std::vector<fs::path> entries;
-    std::error_code error;
-    for (fs::directory_iterator at(directory, error), end; !error && at != end;
-         at.increment(error)) {
-        entries.push_back(at->path());
-    }
-    return entries;
-}
-
 /// The running instances of PROGRAM that belong to the datastore NAME.
 std::vector<pid_t> helper_processes(const std::string& name, std::string_view program) {
     const std::string argument = runtime_directory(name).string() + "/";
@@ -97,23 +87,6 @@ Status ensure_helpers(const Server& server, const Host& host) {
     return ensure_helper(server, host,
                          {"rpc.mountd", "-N", "2", "-N", "3", "-t", "1", "-s", runtime / "exports"},
                          "nfsd.fh/channel");
-}
-
-Result<struct statvfs> examine_file_system(const std::string& directory) {
-    struct stat own {};
-    struct stat parent {};
-    struct statvfs usage {};
-    if (::stat(directory.c_str(), &own) != 0 || ::stat((directory + "/..").c_str(), &parent) != 0 ||
-        ::statvfs(directory.c_str(), &usage) != 0) {
-        return fail(error_from_errno(errno, directory));
-    }
-    if (own.st_dev == parent.st_dev) {
-        return fail(ErrorKind::conflict, "no file system is mounted on " + directory);
-    }
-    if ((usage.f_flag & ST_RDONLY) != 0) {
-        return fail(ErrorKind::conflict, directory + " is read-only; see the kernel log");
-    }
-    return usage;
 }
 
 /// Without room for the client records, a full datastore would lose all locks when it moves.
@@ -209,9 +182,10 @@ Status start_server(const Server& server, const Host& host) {
         }
         TRY(stop_server(server, host));
     }
-    TRY(prepare_records(server, host));
     const fs::path runtime = runtime_directory(server.name);
     TRY(make_state_folder(runtime / "exports"));
+    TRY(mount_file_system(server, host));
+    TRY(prepare_records(server, host));
     TRY(write_export_table(server));
     TRY(create_network(server, host));
     TRY(in_server_namespaces(server, [&] { return mount_control_files(runtime); }));
@@ -246,6 +220,7 @@ Status stop_server(const Server& server, const Host& host) {
             return fail(error_from_errno(errno, (runtime / name).string()));
         }
     }
+    TRY(unmount_file_system(server, host));
     TRY(remove_network(server.name, host));
     std::error_code error;
     fs::remove_all(runtime, error);

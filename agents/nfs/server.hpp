@@ -4,6 +4,8 @@
 
 #include <twinsite/process/command.hpp>
 
+#include <sys/statvfs.h>
+
 #include <filesystem>
 #include <functional>
 #include <string>
@@ -18,6 +20,7 @@ struct Server {
     std::string nic;
     std::vector<std::string> clients;
     unsigned threads = 0;
+    std::string device; ///< "" if another resource mounts the file system
 };
 
 struct Host {
@@ -35,13 +38,21 @@ struct Host {
 };
 
 Status start_server(const Server& server, const Host& host);
-/// Needs only the name, and also removes what an interrupted start has left.
+/// Also removes what an interrupted start has left.
 Status stop_server(const Server& server, const Host& host);
 /// Whether any part of it exists on this node.
 Result<bool> server_exists(const std::string& name);
 /// Restarts helper daemons that have died. Returns the percentage of the file system in use.
 Result<int> monitor_server(const Server& server, const Host& host);
 Status reload_exports(const Server& server);
+
+/// Both do nothing without a device.
+Status mount_file_system(const Server& server, const Host& host);
+Status unmount_file_system(const Server& server, const Host& host);
+/// Error: no writable file system is mounted on DIRECTORY.
+Result<struct statvfs> examine_file_system(const std::string& directory);
+/// Empty if it cannot be read.
+std::vector<std::filesystem::path> directory_entries(const std::filesystem::path& directory);
 
 /// A namespace with an interface on the storage network and a link to this host, but no address.
 Status create_network(const Server& server, const Host& host);

@@ -16,8 +16,8 @@ ocf::Description server_description() {
         "nfs-server",
         "Serves a datastore over NFS 4.2",
         "Runs an instance of the kernel's NFS server in the network namespace twinsite-DATASTORE, "
-        "so that several datastores can fail over independently. Group it between the file system "
-        "and an ocf:twinsite:vip resource with that network_namespace and nic=nfs0.",
+        "so that several datastores can fail over independently. Group it with a following "
+        "ocf:twinsite:vip resource with that network_namespace and nic=nfs0.",
         {nfs::datastore_parameter(),
          nfs::ip_parameter(),
          {.name = "directory",
@@ -25,6 +25,10 @@ ocf::Description server_description() {
           .longdesc = "Mount point of the file system. Its subdirectory images is exported, and "
                       "clients holds the records that let hosts reclaim their locks.",
           .required = true},
+         {.name = "device",
+          .shortdesc = "Block device with an ext4 file system",
+          .longdesc = "The device to mount on the directory. Leave it empty if a preceding "
+                      "ocf:heartbeat:Filesystem resource with force_unmount=safe mounts it."},
          {.name = "clients",
           .shortdesc = "Addresses of the hosts",
           .longdesc = "Space-separated IP addresses of the hosts, which get root access.",
@@ -53,6 +57,9 @@ Status check_server_parameters(const ocf::Values& values, const nfs::Server& ser
     if (!server.directory.starts_with('/') || !nfs::has_only_path_characters(server.directory)) {
         return fail(ErrorKind::invalid_config,
                     "directory must be an absolute path without spaces or special characters");
+    }
+    if (!server.device.empty() && !server.device.starts_with("/dev/")) {
+        return fail(ErrorKind::invalid_config, "device must be a path in /dev");
     }
     if (server.clients.empty()) {
         return fail(ErrorKind::invalid_config, "clients is empty");
@@ -95,7 +102,8 @@ ocf::Outcome perform(const ocf::Request& request) {
                              values.text("ip"),
                              values.text("nic"),
                              split(values.text("clients")),
-                             static_cast<unsigned>(values.integer("threads"))};
+                             static_cast<unsigned>(values.integer("threads")),
+                             values.text("device")};
     process::SystemCommandRunner runner;
     SystemClock clock;
     const nfs::Host host{runner, clock, request.deadline};

@@ -30,7 +30,6 @@ std::map<std::string, std::string> datastore_programs(const site::Topology& topo
         if (lun.is_datastore() && lun.has_replica_on(node.name)) {
             programs.insert({{"/sbin/mkfs.ext4", "e2fsprogs"},
                              {"/usr/bin/sqlite3", "sqlite3"},
-                             {"/usr/lib/ocf/resource.d/heartbeat/Filesystem", "resource-agents"},
                              {"/usr/sbin/nfsdcld", "nfs-kernel-server"}});
         }
     }
@@ -134,7 +133,7 @@ Result<HostSetup> plan_datastore_hosts(Machines& machines) {
             return deploy::copy_on(machines.reports(), lun, replica.node) != deploy::Copy::none;
         });
         if (!lun.is_datastore() ||
-            (has_mirror && state.resource(site::file_system_id(lun.name)) != nullptr)) {
+            (has_mirror && state.resource(site::mount_id(lun.name)) != nullptr)) {
             continue;
         }
         const auto contents = has_mirror && state.resource(site::mirror_id(lun.name)) != nullptr

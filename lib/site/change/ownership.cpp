@@ -3,7 +3,6 @@
 #include "lib/site/model/inventory.hpp"
 
 #include <twinsite/base/text.hpp>
-#include <twinsite/site/datastore.hpp>
 #include <twinsite/site/ids.hpp>
 
 #include <fmt/format.h>
@@ -75,10 +74,6 @@ bool is_foreign_member(const Xml& group, const Xml& member) {
     }
     const std::string_view lun = group.get("id").substr(prefix.size());
     const std::string_view id = member.get("id");
-    const Xml* server = group.child_with_id(target_id(lun));
-    if (id == file_system_id(lun) && server != nullptr && server->get("type") == "nfs-server") {
-        return false;
-    }
     return id != address_id(lun) && id != second_address_id(lun) && id != target_id(lun);
 }
 

@@ -124,7 +124,7 @@ private:
         work_.topology.luns.push_back(std::move(lun));
     }
 
-    /// The file system, server and address of a datastore called NAME; none for other families.
+    /// The server and address of a datastore called NAME; none for other families.
     [[nodiscard]] std::vector<Item*> datastore_parts(const Family& family,
                                                      const std::string& name) const {
         auto& items = work_.inventory.items();
@@ -132,10 +132,10 @@ private:
             return each.kind == "ocf:twinsite:nfs-server" && each.parameter("datastore") == name;
         });
         if (server == items.end() || !family.targets.empty() || family.addresses.size() != 1 ||
-            family.between.size() != 1 || item(family.between[0]).parameter("fstype") != "ext4") {
+            !family.between.empty()) {
             return {};
         }
-        return {&item(family.between[0]), &*server, &item(family.addresses[0])};
+        return {&*server, &item(family.addresses[0])};
     }
 
     void add_datastore(Item& mirror, const DrbdResource* drbd, const std::vector<Item*>& parts) {
@@ -143,13 +143,13 @@ private:
         lun.name = mirror.parameter("drbd_resource");
         lun.datastore = true;
         read_mirror(work_, mirror, drbd, lun);
-        read_address(work_, {parts[2]}, nullptr, lun);
-        lun.address.nic = parts[1]->take("nic");
-        for (Item* part : {&mirror, parts[0], parts[1], parts[2]}) {
+        read_address(work_, {parts[1]}, nullptr, lun);
+        lun.address.nic = parts[0]->take("nic");
+        for (Item* part : {&mirror, parts[0], parts[1]}) {
             part->placed = true;
             work_.lun_of.emplace(part->id, work_.topology.luns.size());
-            for (const char* implied : {"device", "directory", "fstype", "options", "force_unmount",
-                                        "datastore", "ip", "clients", "network_namespace"}) {
+            for (const char* implied :
+                 {"device", "directory", "datastore", "ip", "clients", "network_namespace"}) {
                 static_cast<void>(part->take(implied));
             }
         }

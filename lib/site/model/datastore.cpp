@@ -11,10 +11,6 @@
 
 namespace twinsite::site {
 
-std::string file_system_id(std::string_view lun) {
-    return std::string("datastore_").append(lun);
-}
-
 std::string mount_id(std::string_view lun) {
     return std::string("mount_").append(lun);
 }

@@ -81,9 +81,6 @@ std::vector<std::string> service_resources(const Lun& lun) {
     if (lun.multipath()) {
         return {target_id(lun.name)};
     }
-    if (lun.is_datastore()) {
-        return {address_id(lun.name), target_id(lun.name), file_system_id(lun.name)};
-    }
     return {address_id(lun.name), target_id(lun.name)};
 }
 
@@ -108,9 +105,6 @@ OurResources::OurResources(const Topology& topology) {
         }
         for (const std::string& id : cloned_resources(lun)) {
             by_id_[id] = by_id_[id + "-clone"] = {.lun = &lun};
-        }
-        if (lun.is_datastore()) {
-            by_id_[file_system_id(lun.name)] = {.lun = &lun};
         }
         if (!lun.second_address.ip.empty()) {
             by_id_[second_address_id(lun.name)] = {.lun = &lun};

@@ -38,17 +38,9 @@ std::string datastore_clients(const Topology& topology, const Lun& lun) {
 Xml datastore_group(const Topology& topology, const Lun& lun, const Scores& scores) {
     const std::string directory = datastore::server_directory(lun.name);
     Xml group{"group", {{"id", lun_group_id(lun.name)}}, {}};
-    // By default the agent runs fuser, which hangs on this host's own NFS mount. The scores
-    // assume that two members of a group are sticky.
-    group.add(datastore_part(primitive(file_system_id(lun.name), "ocf", "heartbeat", "Filesystem"),
-                             {{"device", lun.volumes.front().device},
-                              {"directory", directory},
-                              {"fstype", "ext4"},
-                              {"options", "noatime,nodev,nosuid,discard"},
-                              {"force_unmount", "safe"}},
-                             0));
     group.add(datastore_part(primitive(target_id(lun.name), "ocf", "twinsite", "nfs-server"),
                              {{"datastore", lun.name},
+                              {"device", lun.volumes.front().device},
                               {"directory", directory},
                               {"ip", lun.address.ip},
                               {"nic", lun.address.nic},

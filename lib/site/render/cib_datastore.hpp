@@ -5,7 +5,7 @@
 
 namespace twinsite::site::cib {
 
-/// File system, NFS server and address.
+/// The NFS server and its address.
 Xml datastore_group(const Topology& topology, const Lun& lun, const Scores& scores);
 void add_mounts(const Topology& topology, const Lun& lun, Section& resources, Section& constraints);
 Xml after_mount(const Lun& lun, const Vm& vm);

@@ -199,7 +199,7 @@ class Datastore(unittest.TestCase):
 
     def test_it_moves_with_its_vms_and_stays_away(self) -> None:
         twinsite("drain", "node", "rz1-a", "--keep-mirrors", "--yes")
-        self.assertEqual(transition(), LUN_MOVES | {"Move datastore_red", "Move address_red", "Stop mount_red"})
+        self.assertEqual(transition(), LUN_MOVES | {"Move address_red", "Stop mount_red"})
         twinsite("undrain", "node", "rz1-a", "--yes")
         self.assertEqual(transition(), {"Start mount_red"})
 

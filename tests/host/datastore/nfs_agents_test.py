@@ -6,9 +6,24 @@ import time
 import unittest
 from pathlib import Path
 
-STORES = {"one": ("/dev/ubda", "192.0.2.111"), "two": ("/dev/ubdb", "192.0.2.112")}
+STORES = {"one": ("/dev/drbd0", "192.0.2.111"), "two": ("/dev/ubdb", "192.0.2.112")}
 OTHER = "nsenter --net=/run/netns/other --uts=/run/other-uts"
 ONE = "/srv/twinsite/one"
+MIRROR = """resource one { device /dev/drbd0; disk /dev/vg0/one; meta-disk internal;
+    on solo { address 192.0.2.1:7789; } on other { address 192.0.2.2:7789; } }"""
+TOPOLOGY = """{"cluster": "metro", "sites": {"a": {}, "b": {}}, "nodes": {
+    "solo": {"site": "a", "roles": ["storage", "compute"], "addresses": {"cluster": ["192.0.2.1"]}},
+    "other": {"site": "b", "roles": ["storage", "compute"], "addresses": {"cluster": ["192.0.2.2"]}}},
+  "luns": {"one": {"home": "a", "datastore": true, "address": {"ip": "192.0.2.111", "prefix": 24},
+    "mirror": {"nodes": {"solo": "/dev/vg0/one", "other": "/dev/vg0/one"}, "device": "/dev/drbd0", "port": 7789}}},
+  "vms": {"a": {"home": "a", "luns": ["one"], "config": "/etc/twinsite/a.xml"}}}"""
+DOMAIN = f"""<domain type='qemu'><name>a</name><devices><disk type='file'><driver type='qcow2' cache='none'/>
+    <source file='{ONE}/a.qcow2'/><target dev='vda'/></disk></devices></domain>"""
+CIB = """<cib validate-with="pacemaker-3.7" epoch="1" num_updates="0" admin_epoch="0" have-quorum="1"><configuration><crm_config/>
+    <nodes><node id="1" uname="solo"/></nodes><resources><primitive id="vm_a" class="ocf" provider="twinsite" type="vm"/>
+    </resources><constraints/></configuration><status>
+    <node_state id="1" uname="solo" in_ccm="true" crmd="online" join="member" expected="member"/>
+    <node_state id="2" uname="other" in_ccm="false"/></status></cib>"""
 
 
 def sh(line, check=True):
@@ -20,6 +35,7 @@ def sh(line, check=True):
 
 def agent(kind, action, name, status=0, **more):
     parameters = {"datastore": name, "ip": STORES[name][1], "directory": f"/mnt/{name}", "clients": "192.0.2.1 192.0.2.2", **more}
+    parameters.setdefault("device", STORES[name][0])
     if kind == "vip":
         parameters.update(nic="nfs0", cidr_netmask="24", network_namespace=f"twinsite-{name}")
     words = " ".join(f"OCF_RESKEY_{key}='{value}'" for key, value in parameters.items())
@@ -31,8 +47,8 @@ def agent(kind, action, name, status=0, **more):
 
 
 def serve(name, crashed=False):
-    sh(f"mount --mkdir {STORES[name][0]} /mnt/{name}")
     if crashed:
+        sh(f"mount {STORES[name][0]} /mnt/{name}")
         Path(f"/mnt/{name}/clients/stopped").unlink()
     agent("nfs-server", "start", name)
     agent("vip", "start", name)
@@ -41,7 +57,7 @@ def serve(name, crashed=False):
 def withdraw(name):
     agent("vip", "stop", name)
     agent("nfs-server", "stop", name)
-    sh(f"! mountpoint -q /mnt/{name} || umount /mnt/{name}")
+    sh(f"! mountpoint -q /mnt/{name}")
 
 
 def eventually(condition, seconds):
@@ -64,11 +80,14 @@ def can_write(image):
 def setUpModule():
     sh("""set -e; ip netns add other; touch /run/other-uts; unshare --uts=/run/other-uts hostname other
         ip link add storage type veth peer name storage netns other; ip address add 192.0.2.1/24 dev storage
-        ip link set storage up; ip -n other link set storage up""")
-    cibadmin = Path("/usr/local/sbin/cibadmin")
-    cibadmin.write_text("""#!/bin/sh\necho '<node_state id="2" uname="other" in_ccm="false"/>'\n""")
-    cibadmin.chmod(0o755)
-    os.environ["PATH"] = f"{cibadmin.parent}:{os.environ['PATH']}"
+        ip link set storage up; ip -n other link set storage up; ip -n other address add 192.0.2.2/24 dev storage""")
+    Path("/etc/drbd.d/one.res").write_text(MIRROR)
+    sh("""set -e; modprobe -a drbd fuse loop dm-snapshot; vgcreate -s 1m vg0 /dev/ubda; lvcreate -y -n one -L 64m vg0
+        drbdadm create-md --force one; drbdadm up one; drbdadm disconnect one; drbdadm primary --force one""")
+    Path("/etc/twinsite").mkdir(exist_ok=True)
+    for name, text in {"topology.json": TOPOLOGY, "a.xml": DOMAIN, "cib.xml": CIB}.items():
+        Path("/etc/twinsite", name).write_text(text)
+    os.environ["CIB_file"] = "/etc/twinsite/cib.xml"
 
 
 class Datastores(unittest.TestCase):
@@ -86,7 +105,7 @@ class Datastores(unittest.TestCase):
         self.assertTrue(is_mounted(f"/srv/twinsite/{name}"))
 
     def reconnect_other(self):
-        sh("ip -n other address replace 192.0.2.2/24 dev storage")
+        sh("ip -n other neighbor flush dev storage nud all")
 
     def guest(self, directory):
         guest = subprocess.Popen(["qemu-io", "-n", f"{directory}/a.qcow2"], text=True, bufsize=1, stdin=subprocess.PIPE,
@@ -105,7 +124,7 @@ class Datastores(unittest.TestCase):
         self.addCleanup(sh, "umount -cil /mnt/other", check=False)
         guest = self.guest("/mnt/other")
         self.assertFalse(can_write(f"{ONE}/a.qcow2"))
-        sh("ip -n other address flush dev storage")
+        sh("ip -n other neighbor replace 192.0.2.111 dev storage lladdr 02:00:00:00:00:01")
         self.addCleanup(self.reconnect_other)
         return guest
 
@@ -113,7 +132,9 @@ class Datastores(unittest.TestCase):
         guest = self.guest(ONE)
         self.create("two")
         sh("dd if=/dev/zero of=/mnt/one/images/filler bs=64k; sync -f /mnt/one")
+        shell = subprocess.Popen(["sleep", "60"], cwd="/mnt/one/images")
         withdraw("one")
+        self.assertEqual(shell.wait(), -9)
         agent("nfs-server", "monitor", "one", status=7)
         sh("timeout 5 touch /srv/twinsite/two/unaffected")
         serve("one")
@@ -126,6 +147,33 @@ class Datastores(unittest.TestCase):
         self.reconnect_other()
         self.assertFalse(self.writes(guest))
         sh(f"qemu-io -n -c 'read -P 7 0 4k' {ONE}/a.qcow2")
+
+    def test_a_forced_unmount_cancels_the_writes_of_a_killed_guest(self):
+        guest = self.isolated_guest()
+        guest.stdin.write("write -P 1 0 4k\n")
+        time.sleep(1)
+        guest.kill()
+        guest.wait(5)
+        sh("timeout -s KILL 2 umount --force --no-canonicalize --internal-only /mnt/other", check=False)
+        self.assertTrue(eventually(lambda: can_write(f"{ONE}/a.qcow2"), 15))
+        self.reconnect_other()
+        time.sleep(5)
+        sh(f"qemu-io -n -c 'read -P 7 0 4k' {ONE}/a.qcow2")
+
+    def test_an_image_is_restored_and_rolled_back(self):
+        image = f"{ONE}/a.qcow2"
+        sh(f"twinsite grow one/a.qcow2 --size 13M --yes && qemu-io -c 'write -P 3 5M 1M' {image} && cp {image} /root/expected")
+        self.assertIn("Read 5 MiB", sh("mkdir /backups && twinsite backup a --to /backups").stdout)
+        sh("twinsite snapshot create a before")
+        self.addCleanup(sh, "lvremove -y --select origin=one")
+        restore = "twinsite restore a --from /backups --yes"
+        for line in (f"qemu-io -c 'write 4M 2M' {image} && twinsite snapshot rollback a before --yes",
+                     f"echo damaged >{image} && {restore}", f"{restore} --to one/old/b.qcow2 && mv {ONE}/old/b.qcow2 {image}"):
+            sh(f"{line} && qemu-img compare {image} /root/expected")
+        self.assertIn("as a whole", sh("twinsite backup one --to /backups; twinsite restore one --from /backups", False).stdout)
+        self.guest(ONE)
+        self.assertIn("lock", sh(f"! {restore}").stdout)
+        self.assertNotIn("twinsite-image", sh("ls /var/tmp; dmsetup ls; losetup").stdout)
 
     def test_the_grace_period_does_not_wait_for_a_lost_host(self):
         self.isolated_guest()
@@ -162,7 +210,9 @@ class Datastores(unittest.TestCase):
         Path("/run/twinsite-nfs/one/nfsd/threads").write_text("0\n")
         self.assertIn("no threads", agent("nfs-server", "monitor", "one", status=1))
         withdraw("one")
-        self.assertIn("no file system", agent("nfs-server", "start", "one", status=1))
+        self.assertIn("no file system", agent("nfs-server", "start", "one", status=1, device=""))
+        sh("wipefs -a /dev/drbd0")
+        self.assertIn("superblock", agent("nfs-server", "start", "one", status=1))
 
 
 if __name__ == "__main__":

@@ -44,7 +44,7 @@ public:
         auto fake = std::make_shared<FakeDatastore>();
         EXPECT_EQ(fake->error_of(addition()), "") << fake->reporter.text;
         fake->cluster.state.resources["mirror_store"].running = {{"h1", true}, {"h2", false}};
-        fake->cluster.state.resources["datastore_store"].running = {{"h1"}};
+        fake->cluster.state.resources["mount_store"].running = {{"h1"}};
         return fake;
     }
 
