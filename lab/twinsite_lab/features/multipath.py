@@ -13,6 +13,8 @@ from .multipath_lun import GUEST, HOME, HOST, LUN, STORAGE_NODES
 MIB = 1024 * 1024
 PARTITION = 20  # seconds
 SYNCED_WRITES = 50
+DISCONNECT = ("systemctl stop 'twinsite-login-*'; multipathd disablequeueing maps; multipath -F; iscsiadm -m session --logout; "
+              "iscsiadm -m node -o delete")
 
 
 def run_once(lab: Lab, name: str, line: str) -> None:
@@ -80,7 +82,7 @@ def count_flushes(lab: Lab, node: Node, flags: str) -> int:
 def flushes(lab: Lab) -> None:
     """A host that logs in while both nodes are in standby must still see a write cache."""
     server = lab.server()
-    remote.call(server, "multipath -F; iscsiadm -m session --logout", check=False)
+    remote.call(server, DISCONNECT, check=False)
     lab.run(f"crm_resource --resource lun_{LUN} --meta --set-parameter target-role --parameter-value Stopped")
     try:
         lab.hosts.settle()
@@ -241,7 +243,7 @@ def unexport(lab: Lab) -> None:
     wait_for("the server's sessions to end",
              lambda: "LOGGED_IN" not in lab.output("grep -rs . /sys/class/iscsi_session/*/state; true", server), 60)
     Counter(lab, GUEST).verify()
-    remote.call(server, "multipath -F; iscsiadm -m session --logout; iscsiadm -m node -o delete", check=False)
+    remote.call(server, DISCONNECT, check=False)
 
 
 def stop(lab: Lab) -> None:
