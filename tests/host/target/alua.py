@@ -9,7 +9,7 @@ from kernel_initiator import NOT_READY, Session, can_log_in, prepare_node, set_r
 CLIENT, PASSWORD, SECRET = "iqn.2026-11.example:server", "first-password", Path("/run/client.secret")
 TARGET = {"implementation": "lio", "iqn": IQN, "luns": "0=/dev/drbd0 1=/dev/drbd1 2=/dev/drbd2", "grant_lun": "0",
           "alua_portals": "a=127.0.1.1,127.0.1.2 b=127.0.0.1,127.0.0.2", "CRM_meta_on_node": "b",
-          "clients": f"{CLIENT},1,user,{SECRET}"}
+          "portals": "", "emulate_tpu": "true", "clients": f"{CLIENT},1,user,{SECRET}"}
 LIO = Path("/sys/kernel/config/target")
 DEGRADED = 190
 
@@ -23,8 +23,9 @@ def active(action: str, depth: int = 0) -> Result:
 
 
 def group_states(session: Session) -> list[str]:
-    """Of the default group, the peer's and this node's."""
-    return re.findall(r"asymmetric access state : 0x0(.)", expect(session.scsi("sg_rtpg")))
+    """Of the peer's group and this node's. Older kernels also list the empty default group."""
+    report = expect(session.scsi("sg_rtpg"))
+    return re.findall(r"group id : 0x[12] .*\n.*access state : 0x0(.)", report)
 
 
 def check_standby() -> Session:
@@ -34,7 +35,7 @@ def check_standby() -> Session:
     expect(active("monitor"), 7)
     session = Session(CLIENT, PASSWORD)
     assert (session.disk() / "queue/write_cache").read_text() == "write back\n"
-    assert group_states(session) == ["2", "0", "2"]
+    assert group_states(session) == ["0", "2"]
     expect(session.write(), NOT_READY, "standby")
     expect(attempt("dd", "if=/dev/dm-1", "of=/dev/null", "iflag=direct", "count=1"), 1, "Input/output error")
     assert session.scsi("sg_persist", "--out", "--register", "--param-sark=1").returncode != 0
@@ -48,9 +49,11 @@ def check_switching(session: Session) -> None:
     set_role("primary", "--force")
     for result in (active("start"), active("start"), standby("start"), active("monitor", 10), standby("monitor")):
         expect(result)
-    assert group_states(session) == ["2", "2", "0"]
+    assert group_states(session) == ["2", "0"]
     expect(session.write())
     assert run("dd", "if=/dev/drbd1", "iflag=direct", "count=1", "status=none") == "x" * 512
+    expect(session.scsi("sg_unmap", "--force", "--lba=2048", "--num=2048"))
+    assert Path("/sys/block/drbd1/stat").read_text().split()[13] == "2048"  # discarded sectors
     assert attempt("drbdsetup", "secondary", "1").returncode != 0
     expect(active("stop"))
     set_role("secondary")
@@ -122,6 +125,17 @@ def check_faults() -> None:
     expect(standby("monitor"))
 
 
+def check_interrupted_activation() -> None:
+    """A table that was loaded but not resumed holds the mirror open."""
+    expect(active("stop"))
+    run("dmsetup", "load", Path("/sys/block/dm-1/dm/name").read_text().strip(), "--table", "0 8 linear /dev/drbd1 0")
+    expect(active("monitor"), 1)
+    expect(active("stop"))
+    set_role("secondary")
+    set_role("primary")
+    expect(active("start"))
+
+
 def check_removal() -> None:
     for result in (standby("stop"), active("stop"), standby("stop")):
         expect(result)
@@ -157,6 +171,7 @@ check_grant_revoked_during_standby()
 check_client(server)
 check_volume_changes(server)
 check_faults()
+check_interrupted_activation()
 check_removal()
 check_first_node_without_grants()
 check_removal()
