@@ -15,6 +15,7 @@
 
 #include <algorithm>
 #include <cerrno>
+#include <future>
 
 namespace twinsite::target {
 
@@ -33,6 +34,11 @@ constexpr Milliseconds device_poll_interval{50};
 class Placeholders {
 public:
     Status put(const std::string& name, std::uint64_t sectors, unsigned block_size) {
+        return block::set_mapping(name, TRY(table(sectors, block_size)));
+    }
+
+    /// It can be loaded for as long as this object lives.
+    Result<block::Table> table(std::uint64_t sectors, unsigned block_size) {
         if (!loops_.contains(block_size)) {
             constexpr std::uint64_t bytes = 1ULL << 50U; // DRBD's limit; never allocated
             const FileDescriptor memory(::memfd_create("twinsite-standby", MFD_CLOEXEC));
@@ -44,13 +50,27 @@ public:
         }
         // Offset 0, never up, always down, no features. Without that last count, some kernels
         // since 6.4 let reads through.
-        return block::set_mapping(
-            name, {sectors, placeholder_type, loops_.at(block_size).path + " 0 0 1 0"});
+        return block::Table{sectors, placeholder_type, loops_.at(block_size).path + " 0 0 1 0"};
     }
 
 private:
     std::map<unsigned, block::LoopDevice> loops_; ///< by block size
 };
+
+using Tables = std::map<std::string, block::Table>;
+
+/// In parallel, because each one waits for several RCU grace periods while the initiators pause.
+std::map<std::string, Status> switch_tables(const Tables& tables) {
+    std::map<std::string, std::future<Status>> running;
+    for (const auto& [device, table] : tables) {
+        running[device] = std::async(std::launch::async, block::set_mapping, device, table);
+    }
+    std::map<std::string, Status> results;
+    for (auto& [device, result] : running) {
+        results[device] = result.get();
+    }
+    return results;
+}
 
 /// From sysfs, because a DRBD Secondary cannot be opened. 0 if unknown.
 std::uint64_t sectors_of(const Backing& backing) {
@@ -204,6 +224,7 @@ Status AluaEngine::prepare_activation(const Specification& wanted, const Progres
 
 Status AluaEngine::activate(const Specification& wanted, const Progress& progress) {
     const auto backings = TRY(inspect_luns(node_.inspector, wanted));
+    Tables tables;
     for (const Lun& lun : wanted.luns) {
         const Backing& backing = backings.at(lun.number);
         const std::string store = alua_store(wanted.iqn, lun.number);
@@ -213,18 +234,20 @@ Status AluaEngine::activate(const Specification& wanted, const Progress& progres
                         fmt::format("LUN {} has blocks of {} bytes, but {} now has sectors of {}",
                                     lun.number, announced, lun.path, backing.sector));
         }
-        const std::string step = fmt::format("mapping {} for LUN {}", lun.path, lun.number);
-        progress(step);
-        const auto mapped =
-            block::set_mapping(block::switch_name(wanted.iqn, lun.number),
-                               {sectors_of(backing), serving_type, backing.device_number + " 0"});
-        if (!mapped) {
+        tables[block::switch_name(wanted.iqn, lun.number)] = {sectors_of(backing), serving_type,
+                                                              backing.device_number + " 0"};
+    }
+    progress("mapping the devices");
+    const auto results = switch_tables(tables);
+    for (const Lun& lun : wanted.luns) {
+        if (const Status mapped = results.at(block::switch_name(wanted.iqn, lun.number)); !mapped) {
+            const std::string step = fmt::format("mapping {} for LUN {}", lun.path, lun.number);
             const bool busy = mapped.error().error_number == EBUSY;
             return fail(ErrorKind::conflict, mapped.error().in(step).message +
                                                  (busy ? held_by(node_.inspector, lun.path)
                                                        : " (is its mirror promoted here?)"));
         }
-        TRY(set_alua_states(node_.tree, store, true));
+        TRY(set_alua_states(node_.tree, alua_store(wanted.iqn, lun.number), true));
     }
     return {};
 }
@@ -261,19 +284,23 @@ Status AluaEngine::change_luns(const Specification& wanted, const Exported& foun
 
 Status AluaEngine::deactivate(std::string_view iqn, const Progress& progress) {
     TRY(node_.support.reveal());
+    Placeholders placeholders;
+    Tables tables;
+    const auto mappings = TRY(block::find_mappings(block::switch_stem(iqn)));
+    for (const auto& [device, mapping] : mappings) {
+        if (may_hold_device(mapping)) {
+            tables[device] = TRY(
+                placeholders.table(mapping.table.sectors, block::facts_of(mapping.number).sector));
+        }
+    }
     // First the state: initiators fail over on "standby", but not all do on an I/O error.
     const auto stores = TRY(alua_stores(node_.tree, iqn));
     for (const std::string& store : stores) {
         TRY(set_alua_states(node_.tree, store, false));
     }
-    Placeholders placeholders;
-    const auto mappings = TRY(block::find_mappings(block::switch_stem(iqn)));
-    for (const auto& [device, mapping] : mappings) {
-        if (may_hold_device(mapping)) {
-            progress(fmt::format("unmapping {} after its I/O completes", mapping.path));
-            TRY(placeholders.put(device, mapping.table.sectors,
-                                 block::facts_of(mapping.number).sector));
-        }
+    progress("unmapping the devices after their I/O completes");
+    for (const auto& result : switch_tables(tables)) {
+        TRY(result.second);
     }
     return {};
 }
