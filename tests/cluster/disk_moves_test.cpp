@@ -276,15 +276,15 @@ TEST_F(DiskMoves, two_disks) {
     play({"two-disks", "backup, move and restore of a VM with two disks", two_disks});
 }
 
-/// The last move: it changes a home.
-TEST_F(DiskMoves, a_vm_changes_its_site) {
-    play({"move-site", "a VM follows its disk", vm_changes_site});
-}
-
 /// In this suite, because its nodes all have ssh access to each other.
 TEST_F(DiskMoves, one_node_resolves_and_reports) {
     play({"resolve", "one command resolves a split brain", one_node_resolves});
     play({"report", "the history and the support archive cover all nodes", one_node_reports});
+}
+
+/// Last: it changes a home.
+TEST_F(DiskMoves, a_vm_changes_its_site) {
+    play({"move-site", "a VM follows its disk", vm_changes_site});
 }
 
 } // namespace
