@@ -43,14 +43,17 @@ bool is_qemu(virConnectPtr connection) {
 Status transfer(virConnectPtr connection, const DomainIdentity& identity,
                 MigrationRequest request) {
     const auto domain = TRY(look_up(connection, identity));
+    unsigned flags = migration_flags(request, is_qemu(connection));
     if (is_xen(connection)) {
+        if (!xen_can_migrate_live(domain.get())) {
+            flags &= ~unsigned{VIR_MIGRATE_LIVE};
+        }
         request.migration_uri = xen_migration_uri(request);
     }
     TypedParameters parameters;
     fill(parameters, request);
     if (virDomainMigrateToURI3(domain.get(), request.daemon_uri.c_str(), parameters.get(),
-                               parameters.size(),
-                               migration_flags(request, is_qemu(connection))) != 0) {
+                               parameters.size(), flags) != 0) {
         return fail(last_error("migration"));
     }
     return {};

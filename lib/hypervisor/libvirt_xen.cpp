@@ -2,6 +2,8 @@
 
 #include "lib/hypervisor/libvirt_implementation.hpp"
 
+#include <twinsite/process/command.hpp>
+
 #include <netdb.h>
 
 #include <array>
@@ -61,6 +63,17 @@ Status detect_xen_transition(virDomainPtr domain, int reason, DomainView& view) 
         view.pause = PauseReason::starting;
     }
     return {};
+}
+
+bool xen_can_migrate_live(virDomainPtr domain) {
+    const CText text(virDomainGetOSType(domain));
+    if (const std::string_view type = text ? text.get() : ""; type != "xen" && type != "linux") {
+        return true;
+    }
+    const auto capabilities =
+        process::SystemCommandRunner().run_ok({{"xl", "info", "virt_caps"}, {}, {}},
+                                              Deadline::after(SystemClock(), Milliseconds(10'000)));
+    return !capabilities || capabilities->find("shadow") != std::string::npos;
 }
 
 std::string xen_migration_uri(const MigrationRequest& request) {

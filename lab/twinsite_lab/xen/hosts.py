@@ -50,7 +50,7 @@ class Host:
         share = "local,security_model=none,readonly=on,multidevs=remap"
         command = [
             str(SOURCE.parent / "tests/support/in-root"), "--bind", f"{root}=/mnt", "--bind", f"{directory}=/lab",
-            "qemu-system-x86_64", "-accel", "tcg", "-cpu", "qemu64", "-m", "1536", "-nodefaults", "-display", "none",
+            "qemu-system-x86_64", "-accel", "tcg", "-cpu", "qemu64,+npt", "-m", "1536", "-nodefaults", "-display", "none",
             "-no-reboot", "-serial", "stdio", "-kernel", "/mnt/boot/xen", "-append", XEN_OPTIONS,
             "-initrd", f"/mnt/boot/vmlinux console=hvc0 quiet mitigations=off cryptomgr.notests lab_host={number},/lab/initrd",
             "-virtfs", f"{share},path=/mnt,mount_tag=root", "-virtfs", f"{share},path=/lab,mount_tag=lab",
