@@ -19,7 +19,7 @@ LUN_MOVES = {"Demote mirror_red", "Promote mirror_red", "Move target_red", "Migr
 
 def run(*words: str, status: int = 0) -> str:
     done = subprocess.run(words, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, timeout=120)
-    assert done.returncode == status, f"{words} exited with {done.returncode}: {done.stdout}"
+    assert done.returncode == status, f"{words} exited with {done.returncode}: {done.stdout[-2000:]}"
     return done.stdout
 
 
@@ -42,9 +42,9 @@ def set_attribute(node: str, name: str, value: str) -> None:
     run("crm_attribute", "-N", node, "-l", "reboot", "-n", name, "-v", value)
 
 
-def transition(*events: str) -> set[str]:
+def transition(*events: str, execute: bool = True) -> set[str]:
     """Executes one transition, and returns its actions on the LUN and the VMs. An ordering loop fails."""
-    output = run("crm_simulate", "-x", str(CIB), "-O", str(CIB), "-S", *events)
+    output = run("crm_simulate", "-x", str(CIB), "-O", str(CIB), "-S" if execute else "-R", *events)
     summary = output.partition("Transition Summary")[2].partition("Executing Cluster Transition")[0]
     actions = re.findall(r"\* (\w+) +(\w+_red|vm_\w+)(.*)", summary)
     return {f"{action} {resource}" for action, resource, detail in actions if "blocked" not in detail}
@@ -114,14 +114,16 @@ class Failures(unittest.TestCase):
         self.assertEqual(transition(), LUN_MOVES)
 
     def test_the_home_site_continues_in_a_partition(self) -> None:
-        quorum = f"--quorum={self.isolation == 'arbitrated'}"
+        quorum = f"--quorum={self.isolation == 'arbitrated':d}"
         self.assertLessEqual(transition(quorum, "--node-fail=rz2-a", "--node-fail=rz2-b"),
                              {"Stop mirror_red", "Stop portals_red", "Stop initiator_red"})
 
     def test_the_other_site_starts_nothing_in_a_partition(self) -> None:
         if self.isolation == "arbitrated":
             set_attribute("rz2-a", "master-mirror_red", "-INFINITY")  # as fence_arbiter does
-        actions = transition(f"--quorum={self.isolation == 'arbitrated'}", "--node-fail=rz1-a", "--node-fail=rz1-b")
+        # Without quorum the lost VMs cannot be stopped, so the transition does not complete for any kind of LUN.
+        quorum = self.isolation == "arbitrated"
+        actions = transition(f"--quorum={quorum:d}", "--node-fail=rz1-a", "--node-fail=rz1-b", execute=quorum)
         self.assertEqual([action for action in actions if not action.startswith("Stop")], [])
 
 
