@@ -8,6 +8,7 @@
  * @property {[value: string, text: string][]} [choices]
  * @property {string} [value] the initial value
  * @property {string} [prefix] precedes the value in the argument
+ * @property {string[]} [replaces] options that are omitted when this field has a value
  * @property {string} [help]
  * @property {boolean} [required]
  * @property {boolean} [advanced] hidden until the user asks for more options
@@ -43,9 +44,10 @@ export function validate({ fields = [] }, values) {
 
 /** @param {Change} change @param {string[]} values one for each field; empty ones are omitted */
 export function argumentsOf({ args, fields = [] }, values) {
+    const replaced = fields.flatMap(({ replaces = [] }, index) => (values[index].trim() ? replaces : []));
     return args.concat(fields.flatMap(({ option, flag, prefix = "" }, index) => {
         const value = values[index].trim();
-        if (!value) return [];
+        if (!value || replaced.includes(option ?? "")) return [];
         if (!option) return prefix + value;
         return flag ? option : `${option}=${prefix}${value}`;
     }));

@@ -16,8 +16,8 @@ export const addLun = ({ sites }) => ({
         SIZE,
         { label: "IP address", option: "--ip", help: "The floating address of the iSCSI target; empty for multipath" },
         { label: "Second IP address", option: "--second-ip", help: "In a second storage network", advanced: true },
-        { label: "Portals in fabric 1", option: "--portals", advanced: true,
-            help: "For multipath: NODE=IP,NODE=IP. Default: those of an existing multipath LUN" },
+        { label: "Portals in fabric 1", option: "--portals", replaces: ["--ip", "--second-ip"], advanced: true,
+            help: "Instead of an IP address: NODE=IP,NODE=IP. Default: those of an existing multipath LUN" },
         { label: "Portals in fabric 2", option: "--portals", advanced: true },
     ],
 });

@@ -22,8 +22,8 @@ export function createVm({ sites, node }) {
             { label: "Firmware", option: "--firmware", advanced: true,
                 choices: [["", "Default"], ["bios", "BIOS"], ["uefi", "UEFI"], ["uefi-secure", "UEFI with Secure Boot"]] },
             { label: "Add a TPM 2.0 (requires UEFI)", option: "--tpm", flag: true, advanced: true },
-            { label: "Storage", option: "--lun", advanced: true,
-                help: "A datastore, or LUN/VOLUME. Default: a new volume in the home site" },
+            { label: "Storage", option: "--lun", replaces: ["--site"], advanced: true,
+                help: "A datastore, or LUN/VOLUME, which also determines the home site. Default: a new volume" },
             { label: "SSH public key", option: "--ssh-key", help: `For cloud-init. ${help}`, advanced: true },
         ],
     };

@@ -65,7 +65,7 @@ void predict_paths(const Topology& topology, const Failure& failure, Outcome& ou
             block_vms_without_path(topology, placed, outcome);
         }
         outcome.remarks.push_back(
-            names.empty() ? fmt::format("{} has no fabric left: only {} can still use it.",
+            names.empty() ? fmt::format("{} has no fabric left: at most {} can still use it.",
                                         lun.name, placed.promoted_on.front())
                           : fmt::format("Active paths to {}: {}.", lun.name, join(names, ", ")));
     }

@@ -35,7 +35,11 @@ function allChanges() {
 
 test("twinsite accepts every field of every change, and gets as far as reading the topology", () => {
     const sample = ({ choices, option = "" }) => choices?.at(-1)[0] ?? (/memory|size|bandwidth|disk/.test(option) ? "4G" : "2");
-    for (const change of allChanges()) {
+    const withoutAlternatives = allChanges().filter(change => change.fields?.some(field => field.replaces)).map(change => {
+        const { option } = change.fields.find(field => field.replaces);
+        return { ...change, fields: change.fields.filter(field => field.option !== option) };
+    });
+    for (const change of [...allChanges(), ...withoutAlternatives]) {
         const values = initialValues(change).map((value, index) => value || sample(change.fields[index]));
         const args = ["--topology=/nonexistent/topology.json", ...argumentsOf(change, values), "--dry-run"];
         const { stderr } = spawnSync(process.env.TWINSITE, args, { encoding: "utf8" });
