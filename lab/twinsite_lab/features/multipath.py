@@ -3,7 +3,7 @@
 import time
 from collections.abc import Callable
 
-from .. import addresses, network, remote
+from .. import addresses, network, power, remote
 from ..layout import FABRICS, STATE, Node
 from . import multipath_lun as lun
 from .counter import Counter
@@ -45,6 +45,7 @@ def preflight(lab: Lab) -> None:
 
 
 def create(lab: Lab) -> None:
+    power.switch(lab.node("server"), "on")  # it boots meanwhile
     run_once(lab, "lun", add_command(lab, LUN))
     wait_for(f"the LUN to run in {HOME}", lambda: lun.active_node(lab).site == HOME, 120)
 
