@@ -9,6 +9,7 @@
 #include <fuse3/fuse_lowlevel.h>
 
 #include <cerrno>
+#include <csignal>
 #include <map>
 #include <optional>
 
@@ -28,6 +29,7 @@ struct File {
 struct Tree {
     Writer& writer;
     std::map<std::string, File, std::less<>> files{};
+    FlashWrites flash{};
     std::mutex mutex{}; ///< never held while waiting for storage
 };
 
@@ -163,8 +165,8 @@ int write_bytes(const char* path, const char* data, std::size_t size, off_t offs
         }
         file.content.resize(std::max(file.content.size(), start));
         deferred = part_at(path) == Part::variables &&
-                   programs_one_erased_byte(std::string_view(file.content).substr(start, size),
-                                            {data, size});
+                   tree().flash.can_defer(start, std::string_view(file.content).substr(start, size),
+                                          {data, size});
         file.content.replace(start, size, data, size);
         return 0;
     });
@@ -207,6 +209,10 @@ fuse_operations file_operations() {
     all.init = [](fuse_conn_info*, fuse_config* config) -> void* {
         config->direct_io = 1;
         config->hard_remove = 1;
+        // Without this, fuse_interrupted() of libfuse 3.17 is never true. The signal is not needed.
+        config->intr = 1;
+        config->intr_signal = SIGUSR1;
+        std::signal(SIGUSR1, SIG_IGN);
         return &tree();
     };
     all.getattr = get_attributes;

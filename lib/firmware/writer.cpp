@@ -23,11 +23,17 @@ Result<State> load_state(const Destination& destination) {
     return State{std::move(variables), std::move(tpm)};
 }
 
-bool programs_one_erased_byte(std::string_view before, std::string_view after) {
-    const auto [old, changed] = std::ranges::mismatch(before, after);
-    return before.size() == after.size() &&
-           (old == before.end() ||
-            (*old == '\xff' && std::equal(old + 1, before.end(), changed + 1)));
+bool FlashWrites::can_defer(std::size_t offset, std::string_view before, std::string_view after) {
+    if (before == after) {
+        return true;
+    }
+    const auto at =
+        static_cast<std::size_t>(std::ranges::mismatch(before, after).in1 - before.begin());
+    const bool programs_one_byte = before.size() == after.size() && before[at] == '\xff' &&
+                                   before.substr(at + 1) == after.substr(at + 1);
+    const bool ascends = offset + at > last_programmed_;
+    last_programmed_ = programs_one_byte ? offset + at : SIZE_MAX;
+    return programs_one_byte && ascends;
 }
 
 Writer::Writer(Destination destination, State state)

@@ -23,10 +23,16 @@ struct Destination {
 
 Result<State> load_state(const Destination& destination);
 
-/// Whether a write of AFTER over BEFORE only programs one erased byte of flash. OVMF writes a
-/// variable this way, and then validates it by changing a status byte that it has already
-/// programmed.
-bool programs_one_erased_byte(std::string_view before, std::string_view after);
+/// OVMF programs a variable into erased flash byte by byte, in ascending order, and then goes back
+/// to a status byte that validates it. Only that last write has to wait for the volume.
+class FlashWrites {
+public:
+    /// Call it for every write: AFTER replaces BEFORE at OFFSET.
+    bool can_defer(std::size_t offset, std::string_view before, std::string_view after);
+
+private:
+    std::size_t last_programmed_ = SIZE_MAX;
+};
 
 class Writer {
 public:

@@ -93,12 +93,17 @@ TEST(FirmwareRecord, a_newer_format_is_neither_read_nor_overwritten) {
     EXPECT_FALSE(store(volume, Part::variables, "new"));
 }
 
-TEST(FirmwareWriter, defers_only_the_programming_of_one_erased_byte) {
-    EXPECT_TRUE(programs_one_erased_byte("x\xff\xff", "x\x7f\xff"));
-    EXPECT_FALSE(programs_one_erased_byte("x\x7f\xff", "x\x3f\xff"));
-    EXPECT_FALSE(programs_one_erased_byte("x\xff\xff", "xyz"));
-    EXPECT_FALSE(programs_one_erased_byte("xyz", "\xff\xff\xff"));
-    EXPECT_FALSE(programs_one_erased_byte("x", "xy"));
+TEST(FirmwareWriter, defers_only_the_programming_of_erased_bytes_in_ascending_order) {
+    FlashWrites flash;
+    EXPECT_FALSE(flash.can_defer(0, "\xff\xff\xff", "x\xff\xff"));
+    EXPECT_TRUE(flash.can_defer(0, "x\xff\xff", "x\xff\xff"));
+    EXPECT_TRUE(flash.can_defer(0, "x\xff\xff", "x\xffz"));
+    EXPECT_TRUE(flash.can_defer(512, "\xff", "x"));
+    EXPECT_FALSE(flash.can_defer(0, "x\xffz", "x\x3fz")); // as Debian 13's OVMF validates
+    EXPECT_FALSE(FlashWrites(flash).can_defer(512, "x\x7f", "x\x3f")); // and Debian 12's
+    EXPECT_FALSE(FlashWrites(flash).can_defer(512, "x\xff\xff", "xyz"));
+    EXPECT_FALSE(FlashWrites(flash).can_defer(512, "xyz", "\xff\xff\xff"));
+    EXPECT_FALSE(FlashWrites(flash).can_defer(512, "x", "xy"));
 }
 
 TEST(FirmwareWriter, acknowledges_nothing_until_a_volume_has_it) {
