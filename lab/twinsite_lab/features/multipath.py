@@ -18,10 +18,7 @@ DISCONNECT = ("systemctl stop 'twinsite-login-*'; multipathd disablequeueing map
 
 
 def run_once(lab: Lab, name: str, line: str) -> None:
-    def run() -> None:
-        lab.run(line)
-
-    once(f"multipath-{name}", run)
+    once(f"multipath-{name}", lambda: lab.run(line))
 
 
 def add_command(lab: Lab, name: str) -> str:

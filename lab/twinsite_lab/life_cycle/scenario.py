@@ -36,7 +36,7 @@ def add_options(command: argparse.ArgumentParser) -> None:
     command.add_argument("--logs", type=Path, default=CACHE / "failed-life-cycle", help="directory for the logs of failures")
 
 
-def once(name: str, step: Callable[[], None]) -> None:
+def once(name: str, step: Callable[[], object]) -> None:
     marker = STATE / f"life-cycle.{name}"
     if not marker.exists():
         step()
