@@ -134,14 +134,17 @@ Reply Arbiter::about_host(std::string_view question, const std::string& host) {
 }
 
 Reply Arbiter::about_member(const std::string& host) const {
-    const auto since = member_since_.find(host);
-    if (since == member_since_.end()) {
+    if (!member_since_.contains(host)) {
         return {Proof::refused, 0, fmt::format("{} is not a member", printable(host))};
     }
-    const auto ms =
-        std::chrono::duration_cast<Milliseconds>(adapters_.clock.now() - since->second).count();
-    if (flaps_of(host) > 1 && Milliseconds(ms) < flap_damping) {
-        return {Proof::not_yet, ms, fmt::format("the link to {} is flapping", host)};
+    // The request may come from any member, and date from before that one was joined with HOST.
+    std::int64_t ms = INT64_MAX;
+    for (const auto& [member, since] : member_since_) {
+        const auto age = std::chrono::duration_cast<Milliseconds>(adapters_.clock.now() - since);
+        if (flaps_of(member) > 1 && age < flap_damping) {
+            return {Proof::not_yet, age.count(), fmt::format("the link to {} is flapping", member)};
+        }
+        ms = std::min(ms, age.count());
     }
     return has_lease() || members_.size() > plan_.hosts.quorum()
                ? Reply{Proof::given, ms, fmt::format("{} is a member", host)}

@@ -88,6 +88,16 @@ bool Placement::may_be_promoted_here(std::string_view mirror) const {
     return lost_copy;
 }
 
+Result<bool> operator_requests_fencing(std::string_view status, std::string_view host) {
+    const auto document = TRY(xml::parse(status));
+    const auto events = xml::root_of(document).child("fence_history").children("fence_event");
+    return std::ranges::any_of(events, [&](const xml::Element& event) {
+        const std::string client = event.attribute("client");
+        return event.attribute("target") == host && event.attribute("status") == "pending" &&
+               client.starts_with("stonith_admin.") && !client.starts_with("stonith_admin.fence_");
+    });
+}
+
 std::string constraint_for(const std::string& resource, const std::string& host) {
     return fmt::format(R"(<rsc_location id="{0}{1}" rsc="{1}">)"
                        R"(<rule id="{0}{1}-rule" score="-INFINITY">)"

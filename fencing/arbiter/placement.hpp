@@ -37,6 +37,9 @@ private:
     std::set<std::string, std::less<>> unclean_;
 };
 
+/// Whether crm_mon's XML lists a pending stonith_admin request for HOST, other than fence_netpdu's.
+Result<bool> operator_requests_fencing(std::string_view status, std::string_view host);
+
 /// A constraint of contained(): the VM may still run on HOST, and is started nowhere else.
 struct HeldVm {
     std::string constraint; ///< its id

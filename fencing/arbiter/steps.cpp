@@ -98,7 +98,13 @@ Result<Verdict> Steps::allowed(const std::string& host) {
         return anyway;
     }
     const Placement now = TRY(placement());
-    return arbiter::may_fence_member(host, member_for, now.is_online_and_unclean(host));
+    if (now.is_online_and_unclean(host)) {
+        return arbiter::may_fence_member(host, member_for, true);
+    }
+    const std::string history = TRY(runner_.run_ok(
+        {{"crm_mon", "--one-shot", "--output-as=xml", "--fence-history=3"}, {}, {}}, deadline_));
+    return arbiter::may_fence_member(host, member_for,
+                                     TRY(operator_requests_fencing(history, host)));
 }
 
 /// Pacemaker may be waiting for this level, so it fails at once for a member. One that is unclean

@@ -77,15 +77,15 @@ Verdict may_fence_member(const std::string& target, Milliseconds member_for, boo
     // A request from before its return has been refused at every level by then.
     constexpr Milliseconds no_request_is_older{60'000};
     if (member_for < known_to_pacemaker) {
-        return {Proof::not_yet, fmt::format("{} has just rejoined", target)};
+        return {Proof::not_yet, fmt::format("{} or another node has just rejoined", target)};
     }
     return unclean || member_for >= no_request_is_older
                ? Verdict{Proof::given,
                          fmt::format("{} is a member, and its own partition requests fencing",
                                      target)}
                : Verdict{Proof::refused,
-                         fmt::format("{} has rejoined and is no longer unclean; a member can be "
-                                     "fenced on request after its first minute",
+                         fmt::format("{} is no longer unclean, and the request may date from "
+                                     "before the last node rejoined",
                                      target)};
 }
 

@@ -21,6 +21,7 @@ public:
     std::string links = "nodeid: 2 reachable\n";
     int pongs = -1;       ///< from b1; increases with each query if positive
     bool unclean = false; ///< b1 is online, and has to be fenced
+    std::string requester = "pacemaker-controld.7"; ///< of a2's pending fencing
 
     Result<process::Output> run(const process::Command& command, const Deadline&) override {
         const std::string line = fmt::format("{}", fmt::join(command.argv, " "));
@@ -30,6 +31,13 @@ public:
         if (line == "corosync-cmapctl -m stats stats.knet.node3." && pongs >= 0) {
             return said(fmt::format("stats.knet.node3.link0.rx_pong_packets (u64) = {}\n",
                                     pongs > 0 ? ++pongs : 0));
+        }
+        if (line.ends_with("--fence-history=3")) {
+            return said(fmt::format(R"(<pacemaker-result><fence_history>
+                <fence_event target="a2" status="pending" client="{}"/>
+                <fence_event target="b1" status="success" client="stonith_admin.5"/>
+                </fence_history></pacemaker-result>)",
+                                    requester));
         }
         if (line.starts_with("crm_mon ") && unclean) {
             return said(R"(<pacemaker-result><nodes><node name="b1" online="true" unclean="true"/>
@@ -125,6 +133,25 @@ TEST_F(Service, a_member_is_fenced_when_the_cluster_wants_it_and_not_for_a_cut_t
             << "it is told to self-fence";
         ASSERT_TRUE(shared.commit({{}, {{"condemned/b1"}}}, "a1"));
     }
+}
+
+/// After a merge, Pacemaker may give the other site's obsolete request to the target's neighbor.
+TEST_F(Service, only_an_operator_fences_a_healthy_neighbor_just_after_a_merge) {
+    a1.join("1.12", {1, 2});
+    clock.pause(Milliseconds(120'000));
+    a1.join("1.16", {1, 2, 3, 4});
+    const auto is_allowed = [&](const char* requester) {
+        Tools tools;
+        tools.requester = requester;
+        fencing::Steps steps([&](const auto& words) { return a1.arbiter.answer(words); }, tools,
+                             clock, Deadline::after(clock, Milliseconds(8'000)));
+        return steps.prove("allowed", "a2").has_value();
+    };
+    EXPECT_FALSE(is_allowed("pacemaker-controld.7"));
+    EXPECT_FALSE(is_allowed("stonith_admin.fence_netpdu.7"));
+    EXPECT_TRUE(is_allowed("stonith_admin.7"));
+    clock.pause(Milliseconds(60'000));
+    EXPECT_TRUE(is_allowed("pacemaker-controld.7"));
 }
 
 TEST_F(Service, a_host_is_fenced_without_the_witness_and_its_lun_taken_when_that_is_back) {
