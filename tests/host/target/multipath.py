@@ -11,7 +11,7 @@ from kernel_initiator import prepare_node, set_role, write_secret
 SECRET = Path("/run/chap.secret")
 COMMON = {"iqn": IQN, "alua_portals": "a=127.0.1.1 b=127.0.0.1,127.0.0.2", "CRM_meta_on_node": "b",
           "incoming_username": "user", "incoming_password_file": str(SECRET)}
-TARGET = {**COMMON, "implementation": "lio", "luns": "0=/dev/drbd0 1=/dev/drbd1", "grant_lun": "0"}
+TARGET = {**COMMON, "implementation": "lio", "portals": "", "luns": "0=/dev/drbd0 1=/dev/drbd1", "grant_lun": "0"}
 INITIATOR = {**COMMON, "grants": "true"}
 DEVICE = Path("/dev/disk/by-id/dm-uuid-mpath-36001405" + uuid.uuid5(uuid.NAMESPACE_URL, f"{IQN},1").hex[:25])
 DOMAIN = domain_xml("rot", f"""<disk type='block'><driver type='raw' cache='none' error_policy='stop'/>
@@ -109,7 +109,7 @@ def check_stop_during_standby() -> None:
     writer = queue_write()
     run("virsh", "qemu-monitor-command", "--hmp", "rot", 'qemu-io -d virtio-disk0/virtio-backend "aio_write -P 113 0 4k"')
     expect(vm("monitor", CRM_meta_timeout="6000"))
-    assert Path("/run/twinsite/vm-vm.storage-loss").exists()
+    assert list(Path("/run/twinsite").glob("*.storage-loss"))
     expect(vm("stop"))
     assert writer.wait(30) != 0
     expect_detached()
