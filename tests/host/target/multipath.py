@@ -87,6 +87,11 @@ def check_start() -> None:
     expect(initiator("monitor"), 7)
     expect(agent("iscsi-initiator", "validate-all", {**INITIATOR, "alua_portals": "a=b"}), 6)
     expect(initiator("start"))
+    began = time.monotonic()
+    run("twinsite-multipath", "acquire", "rot", str(DEVICE))
+    print(f"acquire: {time.monotonic() - began:.1f} s", flush=True)
+    run("twinsite-multipath", "release", "rot")
+    expect_detached()
     expect(vm("start"))
     assert path_count() == 2 and (map_directory() / "queue/write_cache").read_text() == "write back\n"
     assert len(list(Path("/dev/disk/twinsite").iterdir())) == 3
@@ -119,6 +124,7 @@ def check_stop_during_standby() -> None:
 
 
 def check_return_after_a_revocation() -> None:
+    run("virsh", "suspend", "rot")  # a read by its BIOS would keep qemu from exiting
     expect(acquire(domain_xml("rot", disk_xml(1))))
     writer = queue_write()
     expect(vm("monitor"), 1, "lost its grant")
