@@ -4,6 +4,7 @@
 #include <twinsite/base/text.hpp>
 #include <twinsite/datastore/client.hpp>
 
+#include <fcntl.h>
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -17,9 +18,10 @@ namespace {
 constexpr const char* nfs_options =
     "vers=4.2,hard,timeo=10,retrans=2,retry=0,lookupcache=positive,nosuid,nodev,noexec";
 constexpr Milliseconds longest_ping{3000};
+constexpr Milliseconds exit_time{1500};
 
-Status fail_pending_requests(const std::string& name, process::CommandRunner& runner,
-                             const Deadline& deadline, const std::filesystem::path& table) {
+Status force_unmount(const std::string& name, process::CommandRunner& runner,
+                     const Deadline& deadline, const std::filesystem::path& table) {
     // The kernel fails the requests first, and only then finds out whether the mount is busy.
     const auto is_gone = [&] {
         const auto mounts = mounted_datastores(table);
@@ -38,6 +40,18 @@ Status fail_pending_requests(const std::string& name, process::CommandRunner& ru
     return fail(ErrorKind::unreachable,
                 fmt::format("cannot cancel the pending writes to datastore {}: {}", name,
                             output ? output->error_text() : output.error().message));
+}
+
+/// An exiting process waits for its writes, and may then wait for each unlock and close. The
+/// open directory keeps the mount in place for all of them; opening it sends no request.
+Status fail_pending_requests(const std::string& name, process::CommandRunner& runner,
+                             const Deadline& deadline, const std::filesystem::path& table) {
+    const FileDescriptor busy(::open(mount_point(name).c_str(), O_PATH | O_CLOEXEC));
+    TRY(force_unmount(name, runner, deadline, table));
+    SystemClock clock;
+    poll_until(clock, deadline.within(clock, exit_time), Milliseconds(20),
+               [&] { return !busy.valid() || !force_unmount(name, runner, deadline, table); });
+    return {};
 }
 
 } // namespace
