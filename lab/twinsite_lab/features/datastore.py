@@ -80,7 +80,7 @@ def disks(lab: Lab) -> None:
     guest.verify()
     other = lab.node("rz2-b")
     require("lock" in lab.run(f"qemu-io -c 'write 0 512' {STORE}/{ON_FILE}.qcow2", other, status=1), "no lock was reported")
-    lab.run(f"twinsite grow store/{ON_FILE}.qcow2 --size 24M --yes")
+    lab.run(f"twinsite volume grow store/{ON_FILE}.qcow2 --size 24M --yes")
 
 
 def backup(lab: Lab) -> None:
@@ -157,7 +157,7 @@ def full(lab: Lab) -> None:
         wait_for("the guest to be paused", lambda: lab.output(f"virsh domstate {GUEST}", host) == "paused", 120)
         wait_for("the finding", lambda: "datastore-full" in lab.findings(), 60)
         size = int(lab.output("jq .luns.store.size_mib /etc/twinsite/topology.json"))
-        lab.run(f"twinsite grow store --size {size + 256}M --yes")
+        lab.run(f"twinsite lun grow store --size {size + 256}M --yes")
     lab.output(f"rm {STORE}/filler")
     wait_for("the finding to clear", lambda: "datastore-full" not in lab.findings(), 60)
 

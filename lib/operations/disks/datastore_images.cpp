@@ -105,10 +105,11 @@ std::string with_default_image(const site::Topology& topology, const std::string
 Status check_datastore_room(Environment& env, const NamedDisk& disk, std::int64_t bytes) {
     const std::int64_t usable = TRY(usable_datastore_bytes(env, *disk.lun));
     if (bytes > usable) {
-        return fail(ErrorKind::conflict,
-                    fmt::format("datastore {0} lacks {1} of free space; run \"twinsite grow {0}\" "
-                                "or delete unused files",
-                                disk.lun->name, in_mib(bytes - usable)));
+        return fail(
+            ErrorKind::conflict,
+            fmt::format("datastore {0} lacks {1} of free space; run \"twinsite lun grow {0}\" "
+                        "or delete unused files",
+                        disk.lun->name, in_mib(bytes - usable)));
     }
     return bytes > 0 ? check_space(env, disk, bytes) : Status();
 }

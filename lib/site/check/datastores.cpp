@@ -22,8 +22,8 @@ constexpr std::int64_t datastore_full_percent = 99;
 
 void check_datastore_space(const Lun& lun, std::int64_t percent, std::vector<Finding>& findings) {
     const std::string remedy =
-        fmt::format("Run \"twinsite grow {} --size SIZE\", or delete unused files in {}.", lun.name,
-                    datastore::mount_point(lun.name));
+        fmt::format("Run \"twinsite lun grow {} --size SIZE\", or delete unused files in {}.",
+                    lun.name, datastore::mount_point(lun.name));
     if (percent >= datastore_full_percent) {
         findings.push_back(
             {"datastore-full", Severity::error, lun_group_id(lun.name),

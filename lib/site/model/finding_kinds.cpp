@@ -245,7 +245,7 @@ constexpr auto kinds = std::to_array<FindingKind>({
      "Extend it with lvextend, remove snapshots, or trim the guests' disks."},
     {"datastore-full", cluster, "A datastore is at least 85% full",
      "Guests are paused when they cannot get more space. From 99%, this is an error.",
-     "Run \"twinsite grow\", or delete unused files. Paused guests resume automatically."},
+     "Run \"twinsite lun grow\", or delete unused files. Paused guests resume automatically."},
     {"datastore-unavailable", cluster, "A host cannot use a datastore",
      "The datastore is running, but the host has not mounted it or gets no response.",
      "Check the host's storage network, and its log for messages of nfs-mount."},

@@ -78,7 +78,8 @@ def can_write(image):
 
 
 def setUpModule():
-    sh("""set -e; ip netns add other; touch /run/other-uts; unshare --uts=/run/other-uts hostname other
+    sh("""set -e; mount --make-rshared /; ip netns add other
+        touch /run/other-uts; unshare --uts=/run/other-uts hostname other
         ip link add storage type veth peer name storage netns other; ip address add 192.0.2.1/24 dev storage
         ip link set storage up; ip -n other link set storage up; ip -n other address add 192.0.2.2/24 dev storage""")
     Path("/etc/drbd.d/one.res").write_text(MIRROR)
@@ -108,8 +109,8 @@ class Datastores(unittest.TestCase):
         sh("ip -n other neighbor flush dev storage nud all")
 
     def guest(self, directory):
-        guest = subprocess.Popen(["qemu-io", "-n", f"{directory}/a.qcow2"], text=True, bufsize=1, stdin=subprocess.PIPE,
-                                 stdout=subprocess.PIPE)
+        guest = subprocess.Popen(["unshare", "--mount", "--propagation=slave", "qemu-io", "-n", f"{directory}/a.qcow2"],
+                                 text=True, bufsize=1, stdin=subprocess.PIPE, stdout=subprocess.PIPE)
         self.enterContext(guest)
         self.addCleanup(guest.kill)
         self.assertTrue(self.writes(guest))
@@ -153,8 +154,9 @@ class Datastores(unittest.TestCase):
         guest.stdin.write("write -P 1 0 4k\n")
         time.sleep(1)
         guest.kill()
-        guest.wait(5)
-        sh("timeout -s KILL 2 umount --force --no-canonicalize --internal-only /mnt/other", check=False)
+        self.addCleanup(os.close, os.open("/mnt/other", os.O_PATH))
+        force = "! umount --force --no-canonicalize --internal-only /mnt/other"
+        self.assertTrue(eventually(lambda: sh(force) and guest.poll() is not None, 5))
         self.assertTrue(eventually(lambda: can_write(f"{ONE}/a.qcow2"), 15))
         self.reconnect_other()
         time.sleep(5)
@@ -162,7 +164,8 @@ class Datastores(unittest.TestCase):
 
     def test_an_image_is_restored_and_rolled_back(self):
         image = f"{ONE}/a.qcow2"
-        sh(f"twinsite grow one/a.qcow2 --size 13M --yes && qemu-io -c 'write -P 3 5M 1M' {image} && cp {image} /root/expected")
+        sh("twinsite volume grow one/a.qcow2 --size 13M --yes")
+        sh(f"qemu-io -c 'write -P 3 5M 1M' {image} && cp {image} /root/expected")
         self.assertIn("Read 5 MiB", sh("mkdir /backups && twinsite backup a --to /backups").stdout)
         sh("twinsite snapshot create a before")
         self.addCleanup(sh, "lvremove -y --select origin=one")
