@@ -118,7 +118,8 @@ void collect(const Json& rule, const std::string& path, const Json& also, std::v
 /// Its own section of the pages, or "" where it belongs to the cluster's.
 std::string section_of(const Key& key) {
     const std::string first = key.path.substr(1, key.path.find('/', 1) - 1);
-    const bool small = first == "cluster" || first == "sites" || first == "witness";
+    const bool small =
+        first == "cluster" || first == "sites" || first == "witness" || first == "hypervisor";
     return small || first == "drbd" || first == "$schema" || first == "version" ? "" : first;
 }
 
