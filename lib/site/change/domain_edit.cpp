@@ -108,6 +108,20 @@ void attach_volume(Xml& domain, const Lun& lun, const Volume& volume) {
     std::erase_if(driver.children, [](const Xml& part) { return part.name == "metadata_cache"; });
 }
 
+void set_firmware_volume(Xml& domain, const Lun& lun, const Volume& volume) {
+    const std::string prefix = firmware_state::namespace_prefix;
+    Xml disk{"disk", {}, {Xml{"target", {{"dev", firmware_state::device}}, {}}}};
+    disk.ensure("driver").set("cache", "none"); // as multipath LUNs require
+    set_source(disk, lun, volume);
+    if (Xml* old = firmware_disk(domain)) {
+        *old = std::move(disk);
+        return;
+    }
+    domain.ensure("metadata")
+        .add({prefix + ":state", {{"xmlns:" + prefix, firmware_state::namespace_uri}}, {}})
+        .add(std::move(disk));
+}
+
 std::string initiator_for(const Lun& lun, std::string_view vm) {
     const auto& names = lun.target.initiators;
     const auto own = std::ranges::find_if(

@@ -1,7 +1,6 @@
 #include "lib/site/model/domain_elements.hpp"
 
 #include <twinsite/base/text.hpp>
-#include <twinsite/site/addition.hpp>
 #include <twinsite/site/firmware_state.hpp>
 
 #include <fmt/format.h>
@@ -88,17 +87,6 @@ std::string firmware_directory(const Xml& domain) {
         uuid.insert(std::min(at, uuid.size()), "-");
     }
     return firmware_state::directory(uuid);
-}
-
-void set_firmware_volume(Xml& domain, const Lun& lun, const Volume& volume) {
-    const std::string prefix = firmware_state::namespace_prefix;
-    Xml disk{"disk", {}, {Xml{"target", {{"dev", firmware_state::device}}, {}}}};
-    disk.ensure("driver").set("cache", "none"); // as multipath LUNs require
-    set_source(disk, lun, volume);
-    Xml& metadata = domain.ensure("metadata");
-    std::erase_if(metadata.children, is_firmware_metadata);
-    metadata.add({prefix + ":state", {{"xmlns:" + prefix, firmware_state::namespace_uri}}, {}})
-        .add(std::move(disk));
 }
 
 Status use_firmware_volume(Xml& domain) {

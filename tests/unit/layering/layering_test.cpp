@@ -46,11 +46,12 @@ const std::map<std::string_view, Names> libraries{
     {"grant", {"base", "initiator", "log", "xml"}},
     {"multipath", {"attrd", "base", "grant", "hypervisor", "initiator", "log", "probe", "process"}},
     {"guard", {"attrd", "base", "hypervisor", "process", "xml"}},
+    {"firmware", {"base", "initiator", "log", "xml"}},
     {"alerts", {"base", "process", "xml"}},
     {"vmware", {"base", "site"}},
     {"operations",
-     {"alerts", "arbiter", "attrd", "backup", "base", "block", "cluster", "config", "deploy",
-      "grant", "mirror", "multipath", "power", "process", "quorum", "site", "vmware"}},
+     {"alerts", "arbiter", "attrd", "backup", "base", "block", "cluster", "config", "firmware",
+      "deploy", "grant", "mirror", "multipath", "power", "process", "quorum", "site", "vmware"}},
 };
 
 /// The folders of lib/site, and whose headers each includes besides its own.
@@ -74,6 +75,7 @@ const std::map<std::string_view, Names> site_headers{
       "datastore",
       "domain",
       "finding",
+      "firmware_state",
       "hardware",
       "host_capabilities",
       "ids",
@@ -112,7 +114,8 @@ const std::map<std::string_view, Names> c_libraries{
     {"net-snmp/", {"lib/power"}},
     {"curl/", {"lib/http"}},
     {"gnutls/", {"lib/backup", "lib/deploy"}},
-    {"nettle/", {"lib/grant"}},
+    {"fuse3/", {"agents/firmware"}},
+    {"nettle/", {"lib/firmware", "lib/grant"}},
     {"uuid/", {"lib/base", "lib/target"}},
     {"slirp/", {"lab/wires"}},
     {"CLI/", {"cli"}},
