@@ -106,7 +106,7 @@ TEST_F(FixedPortals, a_client_has_its_volumes_to_itself) {
     expect_refused("also be a disk of rosa",
                    [](Lun& lun) { lun.target.clients[0].volumes = {"rosa"}; });
     expect_refused("grant record", [](Lun& lun) { lun.target.clients[0].volumes = {"reserved"}; });
-    expect_refused("unknown-reference", [](Lun& lun) { lun.target.clients[0].volumes = {""}; });
+    expect_refused("unknown-reference", [](Lun& lun) { lun.target.clients[0].volumes = {"x"}; });
     expect_refused("at least one", [](Lun& lun) { lun.target.clients[0].volumes.clear(); });
     expect_refused("commas", [](Lun& lun) { lun.target.clients[0].chap_user = "a,b"; });
     expect_refused("enforced", [](Lun& lun) { lun.target.grant_enforce = false; });
