@@ -248,6 +248,10 @@ Result<Plan> plan(Environment& env, const ExportVolumeRequest& request) {
         env.reporter.note(std::string(trim(settings.at("settings").get<std::string>())));
         return Status();
     };
+    if (result.steps.empty()) { // without --yes, no step would run
+        TRY(print());
+        return result;
+    }
     result.add({.name = "print the client's settings",
                 .effect = Effect::none,
                 .run = print,
