@@ -144,8 +144,8 @@ Status store(Volume& volume, Part part, std::string_view content) {
     std::string record = encode_record(part, std::max(first.generation, second.generation) + 1,
                                        pack_sectors(content));
     record.resize(aligned_size(record.size()));
-    // After an interrupted attempt, the newer copy may be only in a cache.
-    TRY(first.generation == second.generation ? Status() : volume.flush());
+    // After an interrupted attempt, a copy that reads as intact may be only in a cache.
+    TRY(volume.flush());
     const std::size_t older = first.generation <= second.generation ? 0 : 1;
     for (const std::size_t copy : {older, 1 - older}) {
         TRY(volume.write(slot_offset(part, copy), record));

@@ -23,6 +23,15 @@ public:
         }
         std::ofstream(env.root / "2") << firmware::MemoryVolume().image;
         create_symlink(env.root / "2", env.root / "e"); // its replicas, whose names end in "e"
+        nodes.on_request = [plain = nodes.on_request](const auto& node, const auto& request) {
+            auto answer = plain(node, request);
+            if (answer && request.run &&
+                std::ranges::count(request.run->argv, "domcapabilities") > 0) {
+                answer->output.out = "<domainCapabilities><os><enum><value>efi</value></enum></os>"
+                                     "</domainCapabilities>";
+            }
+            return answer;
+        };
         nodes.on_session = [this, open = nodes.on_session](const std::string& node) {
             const auto plain = std::make_shared<Session>(open(node).value());
             return Session::over(node, [this, plain](const Words& request) {
