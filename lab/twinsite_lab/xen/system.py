@@ -67,8 +67,8 @@ def build_boot_files(root: Path, directory: Path) -> None:
     boot = directory / "guest/boot"
     (boot / "grub").mkdir(parents=True)
     write_initrd(root, FILES / "guest-init", ["xen-blkfront", "xen-netfront"], boot / "initrd")
-    shutil.copy(root / "boot/vmlinux", boot)
-    (boot / "grub/grub.cfg").write_text("linux /boot/vmlinux console=hvc0 quiet mitigations=off cryptomgr.notests\n"
+    shutil.copy(root / f"boot/vmlinuz-{kernel_version(root)}", boot / "vmlinuz")
+    (boot / "grub/grub.cfg").write_text("linux /boot/vmlinuz console=hvc0 quiet mitigations=off cryptomgr.notests\n"
                                         "initrd /boot/initrd\nboot\n")  # fmt: skip
     run("mke2fs", "-q", "-t", "ext4", "-b", "4096", "-O", "^has_journal", "-d", boot.parent, directory / "guest.raw",
         f"{GUEST_FILE_SYSTEM_MIB}M", timeout=300)  # fmt: skip
