@@ -40,15 +40,13 @@ Result<bool> make_room(const Host& host, const Attachment& planned, Occasion occ
         if (map && TRY(sessions_of(host, planned.volume.wwid())).empty()) {
             return in_use_by("the map " + map->name);
         }
-    } else if (!old->closing && old->owner != planned.owner) {
-        return in_use_by(old->owner);
-    } else if (!old->closing && occasion == Occasion::hotplug) {
+    } else if (!old->closing && old->owner == planned.owner && occasion == Occasion::hotplug) {
         if (is_any_open(host, {*old}, deadline) ||
             (old->claim == planned.claim &&
              TRY(check_grants(host, {*old}, deadline)).standing == grant::Standing::held)) {
             return false;
         }
-    } else if (!old->closing && is_in_use(host, *old, deadline)) {
+    } else if (!old->closing && (old->owner != planned.owner || is_in_use(host, *old, deadline))) {
         return in_use_by(old->owner);
     }
     TRY(remove_attachment(host, old.value_or(planned), Removal::complete, deadline));
