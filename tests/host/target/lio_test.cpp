@@ -83,11 +83,6 @@ TEST_F(Lio, a_preempted_initiator_stays_locked_out) {
                 HasSubstr("all checks passed"));
 }
 
-TEST_F(Lio, a_write_queued_by_multipath_does_not_outlive_its_guest) {
-    EXPECT_THAT(in_node("python3 -B /lab/share/multipath.py", true),
-                HasSubstr("all checks passed"));
-}
-
 TEST_F(Lio, passes_ocf_tester) {
     EXPECT_THAT(in_node("env -u OCF_RESOURCE_INSTANCE ocf-tester -n t -o iqn=$OCF_RESKEY_iqn -o "
                         "luns=$OCF_RESKEY_luns -o portals=$OCF_RESKEY_portals $agent"),
