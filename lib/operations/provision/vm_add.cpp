@@ -49,7 +49,8 @@ Status check_vm_volume(Environment& env, const VmDesign& design, const DesignedD
     const site::Topology& topology = design.storage.topology;
     if (each.volume == DesignedDisk::Volume::to_create) {
         const NamedDisk disk = TRY(find_disk(topology, each.name));
-        TRY(check_no_leftover_disks(env, disk, "--lun"));
+        TRY(check_no_leftover_disks(
+            env, disk, each.name == design.firmware.volume ? "--firmware-volume" : "--lun"));
     }
     const bool exists = each.volume == DesignedDisk::Volume::existing;
     if (!each.image) {

@@ -2,6 +2,7 @@
 #include "tests/unit/operations/fake_storage.hpp"
 
 #include <twinsite/firmware/record.hpp>
+#include <twinsite/operations/backups.hpp>
 #include <twinsite/site/firmware_state.hpp>
 
 #include <gmock/gmock.h>
@@ -11,18 +12,19 @@ namespace {
 
 using ::testing::HasSubstr;
 
-/// Adds the programs that a firmware volume needs. A new volume is /dev/drbd2.
+/// Adds the programs that a firmware volume needs. A new one is /dev/drbdMINOR.
 class FirmwareHosts : public twinsite::testing::FakeStorage {
 public:
     std::string written_to = "red/v1"; ///< by the running guest's twinsite-firmware-state
 
-    FirmwareHosts() {
+    explicit FirmwareHosts(const std::string& minor = "2") {
         for (const char* host : {"h1", "h2"}) {
             put(host, "/etc/libvirt/hooks/qemu.d/twinsite-firmware", "");
             put(host, "/usr/bin/swtpm_setup", "");
         }
-        std::ofstream(env.root / "2") << firmware::MemoryVolume().image;
-        create_symlink(env.root / "2", env.root / "e"); // its replicas, whose names end in "e"
+        fill(2, 'c');
+        std::ofstream(env.root / minor) << firmware::MemoryVolume().image;
+        create_symlink(env.root / minor, env.root / "e"); // its replicas, whose names end in "e"
         nodes.on_request = [plain = nodes.on_request](const auto& node, const auto& request) {
             auto answer = plain(node, request);
             if (answer && request.run &&
@@ -34,7 +36,13 @@ public:
         };
         nodes.on_session = [this, open = nodes.on_session](const std::string& node) {
             const auto plain = std::make_shared<Session>(open(node).value());
-            return Session::over(node, [this, plain](const Words& request) {
+            return Session::over(node, [this, plain](Words request) -> Result<Words> {
+                if (std::ranges::count(request, "test") > 0) {
+                    return fail(ErrorKind::not_found, "no disk is left over");
+                }
+                if (request.size() > 1 && request[1].starts_with("/dev/vg0/v1+")) {
+                    request[1] = "/dev/s"; // a snapshot of red/v1 is the file "s"
+                }
                 return plain->ask(request).map(
                     [&](const Words& reply) { return adapt(request, reply); });
             });
@@ -49,7 +57,7 @@ public:
     }
     [[nodiscard]] std::string stored(firmware::Part part) const {
         firmware::MemoryVolume volume;
-        volume.image = read_file(env.root / "2", 2 * volume.image.size()).value();
+        volume.image = read_file(env.root / "e", 2 * volume.image.size()).value();
         return firmware::load(volume, part).value_or("not initialized");
     }
     Result<VmDesign> design(const AddVmRequest& add) {
@@ -78,7 +86,10 @@ private:
             *site::firmware_disk(*guest) =
                 cluster::parse_xml(request.back()).value().ensure("disk");
         }
-        return request.back() == "/sys/block/drbd2/size" ? Words{"8192"} : reply;
+        return request.back().starts_with("/sys/block/") &&
+                       request.back() != "/sys/block/drbd0/size"
+                   ? Words{"8192"}
+                   : reply;
     }
 };
 
@@ -154,6 +165,41 @@ TEST(FirmwareVolumes, a_copy_of_a_vm_gets_its_own) {
         hosts.design({.vm = {"db", {}, {}}, .like = "web", .site = "s1", .disk_mib = 8}).value();
     EXPECT_EQ(site::domain_disks(copy.storage.topology, copy.guest.domain).back().place,
               "red/db-firmware");
+}
+
+TEST(FirmwareVolumes, a_clone_gets_the_variables_but_not_the_tpm) {
+    FirmwareHosts hosts("3");
+    ASSERT_FALSE(hosts.execute(make_operation("volume", AddVolumeRequest{"red/v2", 8})).error);
+    hosts.start_uefi_guest();
+    firmware::MemoryVolume original;
+    ASSERT_TRUE(firmware::store(original, firmware::Part::variables, "boot entries"));
+    ASSERT_TRUE(firmware::store(original, firmware::Part::tpm, "keys"));
+    std::ofstream(hosts.env.root / "s") << original.image;
+    const Outcome cloned =
+        hosts.execute(make_operation("clone", CloneRequest{"web", "twin", "red/v2"}));
+    ASSERT_EQ(cloned.error.value_or(Error()).message, "");
+    EXPECT_EQ(hosts.volume_of(hosts.domain_of("twin")), "red/twin-firmware");
+    EXPECT_EQ(hosts.stored(firmware::Part::variables), "boot entries");
+    EXPECT_EQ(hosts.stored(firmware::Part::tpm), "");
+}
+
+TEST(FirmwareVolumes, it_follows_the_disk_to_the_other_site) {
+    FirmwareHosts hosts;
+    const Edit blue = setting({"luns", "blue"}, R"({"home": "s2", "mirror": {"port": 7790},
+        "target": {"iqn": "iqn.2026-11.com.example:blue"},
+        "address": {"ip": "192.0.2.102", "prefix": 24},
+        "volumes": {"v2": {"number": 0, "size_mib": 64, "device": "/dev/drbd2",
+            "nodes": {"h1": "/dev/vg0/v2", "h2": "/dev/vg0/v2"}}}})");
+    hosts.put("h1", hosts.env.topology_file, blue(read_topology_text(hosts.env).value()).value());
+    ASSERT_FALSE(hosts.execute(make_operation("deploy", DeployRequest())).error);
+    hosts.cluster.state.resources["mirror_blue"].running = {{"h1", true}, {"h2", false}};
+    hosts.start_uefi_guest();
+    const Outcome moved = hosts.execute(make_operation("move", MoveDiskRequest{"web", "blue"}));
+    EXPECT_EQ(moved.error.value_or(Error()).message, "");
+    EXPECT_EQ(hosts.written_to, "blue/web-firmware");
+    const site::Vm web = load_topology(hosts.env).value().vms.at(0);
+    EXPECT_EQ(web.disks(), split("blue/web blue/web-firmware"));
+    EXPECT_EQ(web.home, "s2");
 }
 
 TEST(FirmwareVolumes, a_move_that_fails_anywhere_leaves_the_guest_on_the_recorded_volume) {
