@@ -188,7 +188,7 @@ TEST_F(XenSetup, preflight_sees_the_whole_machine_and_names_unsafe_settings) {
     EXPECT_EQ(report.inventory.cpus, 16);
     EXPECT_EQ(report.versions["Xen"], "4.17.5");
     EXPECT_THAT(deploy::questions_for(topology, topology.nodes[0]).hypervisors,
-                ::testing::Contains("xen+tls://rz1-b/system"));
+                ::testing::Contains("xen://rz1-b/system"));
 }
 
 TEST(XenLoad, comes_from_xentop) {
