@@ -216,6 +216,7 @@ TEST_F(HostDisks, a_guest_restarts_only_if_another_host_reaches_its_storage) {
     expect("monitor", ExitCode::error, "restarting the guest elsewhere");
     expect("stop");
     expect("start", ExitCode::error, "must start elsewhere");
+    host.disks_answer = true;
     service.reach = [](const auto&) { return Status(); };
     expect("start");
 }
