@@ -53,7 +53,7 @@ TEST(Aptpl, rejects_records_that_lio_would_ignore_or_misread) {
         {"x:a", "x:a,tpgt=3"},
         {"PR_REG_END: 0\n", ""},
         {"PR_REG_END: 1\n", ""},
-        {"\n", "\r\n"}};
+        {"sid=0002", "sid=00\r2"}};
     for (const auto& [from, to] : edits) {
         std::string text = two_registrations();
         EXPECT_FALSE(parse_aptpl(text.replace(text.find(from), from.size(), to), "iqn.x:red", 2))
