@@ -144,8 +144,10 @@ void use_in_place(IsoImage& image, const site::Topology& topology,
                   const std::vector<std::string>& disks) {
     for (const std::string& disk : disks) {
         const site::Lun* lun = datastore_of(topology, disk);
-        if (const auto file = lun == nullptr ? "" : site::image_on(*lun, image.source);
-            !file.empty()) {
+        if (lun == nullptr) {
+            continue;
+        }
+        if (const auto file = site::image_on(*lun, image.source); !file.empty()) {
             image.path = site::image_path(*lun, file);
         }
     }
