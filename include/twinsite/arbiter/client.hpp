@@ -25,7 +25,7 @@ namespace question {
 inline constexpr std::string_view contained = "contained"; ///< HOST: the revision is its node id
 inline constexpr std::string_view condemn = "condemn";     ///< HOST: it may lose its power
 /// HOST: refused when it is no member; given when the others go on without it, else not yet. The
-/// revision is for how many ms it has been one.
+/// revision is the time in ms since the newest member joined.
 inline constexpr std::string_view spare = "spare";
 inline constexpr std::string_view off = "off"; ///< HOST: it has lost its power
 /// HOST: an operator has looked, and it has no power. Refused while it shows signs of life.
