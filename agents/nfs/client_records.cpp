@@ -1,17 +1,29 @@
 #include "agents/nfs/server.hpp"
 
+#include <twinsite/base/file.hpp>
 #include <twinsite/base/text.hpp>
 #include <twinsite/base/tool_commands.hpp>
+#include <twinsite/log/log.hpp>
 
 #include <fmt/format.h>
+
+#include <algorithm>
+#include <cstdint>
+#include <optional>
+#include <string_view>
 
 namespace twinsite::nfs {
 
 namespace {
 
-Result<std::vector<std::string>> lost_hosts(const Host& host) {
+/// An idle client renews its lease after two thirds of it.
+constexpr std::int64_t overdue_seconds = lease_time.count() * 2 / 3 + 2;
+
+/// CONDITION is a further XPath predicate.
+Result<std::vector<std::string>> lost_hosts(const Host& host, const std::string& condition = {}) {
     // in_ccm is a boolean before Pacemaker 2.1.7, and a time since.
-    auto argv = cibadmin::query("/cib/status/node_state[@in_ccm='false' or @in_ccm='0']");
+    auto argv =
+        cibadmin::query("/cib/status/node_state[@in_ccm='false' or @in_ccm='0']" + condition);
     argv.emplace_back("--no-children");
     const auto output = TRY(host.runner.run({argv, {}, {}}, host.deadline));
     if (!output.ok() && output.exit_code != cibadmin::no_such_object) {
@@ -28,7 +40,38 @@ Result<std::vector<std::string>> lost_hosts(const Host& host) {
     return names;
 }
 
+std::string_view client_field(std::string_view info, std::string_view label) {
+    for (const std::string_view line : lines(info)) {
+        if (line.starts_with(label)) {
+            return trim(line.substr(label.size()));
+        }
+    }
+    return {};
+}
+
 } // namespace
+
+Status expire_fenced_hosts(const std::filesystem::path& clients, const Host& host) {
+    std::optional<std::vector<std::string>> fenced;
+    for (const std::filesystem::path& client : directory_entries(clients)) {
+        const std::string info = read_file(client / "info").value_or("");
+        const auto words = split(to_lower(client_field(info, "name:")), " /\"");
+        if (words.empty() || !parse_integer(client_field(info, "seconds from last renew:"),
+                                            overdue_seconds, INT64_MAX)) {
+            continue;
+        }
+        if (!fenced) {
+            fenced = TRY(lost_hosts(host, "[@expected='down']"));
+        }
+        const std::string name = words.back() + ".";
+        if (std::ranges::any_of(
+                *fenced, [&](const std::string& node) { return name.starts_with(node + "."); })) {
+            TRY(write_attribute(client / "ctl", "expire\n"));
+            log::notice("released the locks of {}, which is down", words.back());
+        }
+    }
+    return {};
+}
 
 Status forget_lost_hosts(const std::filesystem::path& database, const Host& host) {
     const auto names = TRY(lost_hosts(host));

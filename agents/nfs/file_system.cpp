@@ -1,5 +1,7 @@
 #include "agents/nfs/server.hpp"
 
+#include <twinsite/base/file.hpp>
+#include <twinsite/base/format_version.hpp>
 #include <twinsite/base/handle.hpp>
 #include <twinsite/base/text.hpp>
 #include <twinsite/log/log.hpp>
@@ -109,6 +111,21 @@ Result<struct statvfs> examine_file_system(const std::string& directory) {
         return fail(ErrorKind::conflict, directory + " is read-only; see the kernel log");
     }
     return usage;
+}
+
+Status check_layout_version(const std::filesystem::path& directory) {
+    const std::filesystem::path file = directory / "version";
+    const auto version = read_file(file);
+    if (version) {
+        return check_format_version(trim(*version), file.string());
+    }
+    if (version.error().kind != ErrorKind::not_found) {
+        return fail(version.error());
+    }
+    if (const Status marked = replace_file(file, "1\n"); !marked) { // a full datastore must start
+        log::warning("{}", marked.error().message);
+    }
+    return {};
 }
 
 } // namespace twinsite::nfs

@@ -4,6 +4,7 @@
 #include <twinsite/base/file.hpp>
 #include <twinsite/base/text.hpp>
 #include <twinsite/log/log.hpp>
+#include <twinsite/process/background.hpp>
 
 #include <fcntl.h>
 #include <fmt/format.h>
@@ -22,11 +23,9 @@ namespace {
 
 namespace fs = std::filesystem;
 
-/// The shortest that the kernel accepts. An expired client keeps its locks until another one asks
-/// for them (Linux 5.19), so a short outage costs nothing.
-constexpr const char* lease_seconds = "10\n";
 /// An upper bound: it ends when all recorded clients have returned.
-constexpr const char* grace_seconds = "30\n";
+constexpr std::chrono::seconds grace_time{30};
+constexpr Milliseconds lease_poll{500};
 constexpr Milliseconds helper_poll{10};
 constexpr Milliseconds helper_timeout{15000};
 constexpr Milliseconds membership_timeout{5000};
@@ -101,6 +100,7 @@ void keep_room_for_records(const fs::path& reserve, std::uint64_t free_bytes) {
 
 Status prepare_records(const Server& server, const Host& host) {
     const auto usage = TRY(examine_file_system(server.directory));
+    TRY(check_layout_version(server.directory));
     const fs::path records = records_directory(server);
     for (const fs::path& each : {records, records.parent_path() / datastore::export_directory}) {
         if (::mkdir(each.c_str(), 0755) != 0 && errno != EEXIST) {
@@ -166,6 +166,28 @@ Status end_helper(const std::string& name, const std::string& program, const Hos
     return ended ? Status() : fail(ErrorKind::timeout, program + " does not exit");
 }
 
+process::LockedBackground lease_watcher(const std::string& name, const Host& host) {
+    return {runtime_directory(name) / "lease-watcher", host.clock};
+}
+
+/// The kernel first checks the leases after the full grace time, even if the period ends early.
+void watch_first_leases(const std::string& name, const Host& host) {
+    const Status began = lease_watcher(name, host).begin([&] {
+        const Host own{host.runner, host.clock, Deadline::after(host.clock, grace_time)};
+        poll_until(own.clock, own.deadline, lease_poll, [&] {
+            if (const Status done =
+                    expire_fenced_hosts(runtime_directory(name) / "nfsd/clients", own);
+                !done) {
+                log::info("cannot release the locks of failed hosts: {}", done.error().message);
+            }
+            return false;
+        });
+    });
+    if (!began) {
+        log::warning("the locks of failed hosts may expire late: {}", began.error().message);
+    }
+}
+
 } // namespace
 
 Result<bool> server_exists(const std::string& name) {
@@ -190,13 +212,18 @@ Status start_server(const Server& server, const Host& host) {
     TRY(create_network(server, host));
     TRY(in_server_namespaces(server, [&] { return mount_control_files(runtime); }));
     TRY(ensure_helpers(server, host));
-    return in_server_namespaces(server, [&]() -> Status {
+    const auto serve = [&]() -> Status {
         TRY(write_attribute(runtime / "nfsd/versions", "-2 -3 +4 -4.0\n"));
-        TRY(write_attribute(runtime / "nfsd/nfsv4leasetime", lease_seconds));
-        TRY(write_attribute(runtime / "nfsd/nfsv4gracetime", grace_seconds));
+        TRY(write_attribute(runtime / "nfsd/nfsv4leasetime",
+                            fmt::format("{}\n", lease_time.count())));
+        TRY(write_attribute(runtime / "nfsd/nfsv4gracetime",
+                            fmt::format("{}\n", grace_time.count())));
         TRY(write_attribute(runtime / "nfsd/portlist", "tcp 2049\n"));
         return set_server_threads(server.name, server.threads, host);
-    });
+    };
+    TRY(in_server_namespaces(server, serve));
+    watch_first_leases(server.name, host);
+    return {};
 }
 
 Status stop_server(const Server& server, const Host& host) {
@@ -204,6 +231,7 @@ Status stop_server(const Server& server, const Host& host) {
         return {};
     }
     const fs::path runtime = runtime_directory(server.name);
+    TRY(lease_watcher(server.name, host).end(host.deadline, Milliseconds(0)));
     const bool served = has_server_threads(server.name);
     if (::access((runtime / "nfsd/threads").c_str(), F_OK) == 0) {
         const Status ended = set_server_threads(server.name, 0, host);

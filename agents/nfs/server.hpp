@@ -6,12 +6,17 @@
 
 #include <sys/statvfs.h>
 
+#include <chrono>
 #include <filesystem>
 #include <functional>
 #include <string>
 #include <vector>
 
 namespace twinsite::nfs {
+
+/// The shortest that the kernel accepts. An expired client keeps its locks until another one asks
+/// for them (Linux 5.19), so a short outage costs nothing.
+inline constexpr std::chrono::seconds lease_time{10};
 
 struct Server {
     std::string name;
@@ -51,6 +56,8 @@ Status mount_file_system(const Server& server, const Host& host);
 Status unmount_file_system(const Server& server, const Host& host);
 /// Error: no writable file system is mounted on DIRECTORY.
 Result<struct statvfs> examine_file_system(const std::string& directory);
+/// Refuses a file system with a newer layout, and marks one that has no version yet.
+Status check_layout_version(const std::filesystem::path& directory);
 /// Empty if it cannot be read.
 std::vector<std::filesystem::path> directory_entries(const std::filesystem::path& directory);
 
@@ -64,5 +71,8 @@ Status in_server_namespaces(const Server& server, const std::function<Status()>&
 /// Removes the nodes that have left the cluster from the DATABASE of nfsdcld, so that the grace
 /// period ends as soon as the others have reclaimed their locks.
 Status forget_lost_hosts(const std::filesystem::path& database, const Host& host);
+/// Releases the locks of the hosts that are silent and known to be down. CLIENTS is that directory
+/// of nfsd(7).
+Status expire_fenced_hosts(const std::filesystem::path& clients, const Host& host);
 
 } // namespace twinsite::nfs

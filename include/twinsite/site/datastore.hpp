@@ -9,7 +9,6 @@
 
 namespace twinsite::site {
 
-std::string file_system_id(std::string_view lun); ///< datastore_red
 std::string mount_id(std::string_view lun);       ///< mount_red, on the compute nodes
 std::string mount_clone_id(std::string_view lun); ///< mount_red-clone
 
