@@ -7,6 +7,8 @@ from ..process import run
 from .lab import RECOVERY, Lab, once, require, wait_for
 
 BACKUPS = "/root/efi-backups"
+MIB = 1 << 20
+TPM_SLOTS = (MIB, 3 * MIB)  # offsets on the firmware volume
 
 
 def send(lab: Lab, key: str, vm: str = "efi") -> list[tuple[int, int]]:
@@ -49,6 +51,13 @@ def create(lab: Lab) -> None:
     increment(lab)
 
 
+def deploy(lab: Lab) -> None:
+    before = counters(lab)
+    require("vm-tied-to-host" not in str(lab.query("check")), "check reports state that does not fail over")
+    lab.type("quick-start.md", "twinsite deploy")
+    expect(lab, before)
+
+
 def migrate(lab: Lab) -> None:
     before = counters(lab)
     other = "rz2-a" if lab.hosts.location("vm_efi").name == "rz2-b" else "rz2-b"
@@ -57,7 +66,10 @@ def migrate(lab: Lab) -> None:
 
 
 def power_cut(lab: Lab) -> None:
-    host = lab.hosts.location("vm_efi")
+    """The host also serves the LUN, so the state must come from the other replica."""
+    host = lab.node("rz2-a")
+    if lab.hosts.location("vm_efi").name != host.name:
+        migrate(lab)
     written = increment(lab)
     lab.power_off(host)
     wait_for("the VM to restart", lambda: lab.hosts.location("vm_efi").name != host.name, RECOVERY)
@@ -83,12 +95,32 @@ def restore(lab: Lab) -> None:
     expect(lab, saved)
 
 
+def damage(lab: Lab) -> None:
+    """Damaged and empty TPM state fail the start and stay as they are, until a snapshot is rolled back."""
+    saved = increment(lab)
+    lab.run("twinsite vm stop efi --yes")
+    once("tpm-snapshot", lambda: lab.run("twinsite snapshot create efi intact"))
+    device = lab.output("""jq -r '.luns.rz1.volumes["efi-firmware"].device' /etc/twinsite/topology.json""")
+    checksum = f"dd if={device} bs=1M count=4 iflag=direct status=none | sha256sum"
+    for reason, source, offset, length in (("damaged", "urandom", 512, 512), ("empty", "zero", 0, MIB)):
+        for slot in TPM_SLOTS:
+            lab.run(f"dd if=/dev/{source} of={device} bs={length} count=1 seek={slot + offset}B conv=nocreat oflag=direct")
+        before = lab.output(checksum)
+        require(f"TPM state is {reason}" in lab.run("twinsite vm start efi --yes", status=1), "the reason is not shown")
+        require(lab.output(checksum) == before, "the failed start has changed the volume")
+    lab.run("twinsite snapshot rollback efi intact --yes")
+    lab.run("twinsite vm start efi --yes")
+    expect(lab, saved)
+    lab.run("twinsite snapshot remove efi intact --yes")
+
+
 def clone(lab: Lab) -> None:
-    uefi, _ = counters(lab)
+    uefi, tpm = counters(lab)
     lab.run("twinsite volume add rz1/efi2 --size 48M --yes")
     once("tpm-clone", lambda: lab.run("twinsite clone efi efi2 --to rz1/efi2 --yes"))
     expect(lab, (uefi, 0), "efi2")
     lab.run("twinsite vm stop efi2 --yes")
+    expect(lab, (uefi, tpm))
 
 
 def stop(lab: Lab) -> None:
@@ -97,4 +129,4 @@ def stop(lab: Lab) -> None:
         require("twinsite-firmware-state" not in lab.output("cat /proc/mounts", node), f"{node.name} still has the state")
 
 
-STEPS = (create, migrate, power_cut, move_disk, restore, clone, stop)
+STEPS = (create, deploy, migrate, power_cut, move_disk, restore, damage, clone, stop)
