@@ -3,7 +3,9 @@
 
 #include <twinsite/base/file.hpp>
 #include <twinsite/base/firmware_state.hpp>
+#include <twinsite/firmware/swtpm.hpp>
 #include <twinsite/log/log.hpp>
+#include <twinsite/process/command.hpp>
 #include <twinsite/xml/document.hpp>
 
 #include <fcntl.h>
@@ -27,6 +29,7 @@ using firmware::Attachment;
 constexpr Milliseconds exit_timeout{3000};
 constexpr Milliseconds retry_time{10000};
 constexpr Milliseconds mount_timeout{30000};
+constexpr Milliseconds version_timeout{10000};
 constexpr std::string_view mounted_reply = "mounted";
 
 /// Returns the lock that the server holds for as long as it can write.
@@ -136,6 +139,13 @@ Status switch_volume(const Attachment& attachment) {
     return {};
 }
 
+Status check_installed_swtpm() {
+    const SystemClock clock;
+    return process::SystemCommandRunner()
+        .run_ok({{"swtpm", "--version"}, {}, {}}, Deadline::after(clock, version_timeout))
+        .and_then(firmware::check_swtpm_version);
+}
+
 Status perform(std::string_view verb) {
     const std::string domain = TRY(read_input("-", xml::usual_limit));
     const auto attachment = firmware::parse_attachment(domain);
@@ -146,6 +156,7 @@ Status perform(std::string_view verb) {
     }
     if (verb == "prepare") {
         TRY(firmware::check_state_paths(domain));
+        TRY(attachment->uses_swtpm ? check_installed_swtpm() : Status());
         return start_server(*attachment);
     }
     return verb == "switch" ? switch_volume(*attachment)

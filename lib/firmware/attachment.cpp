@@ -151,6 +151,9 @@ Result<Attachment> parse_attachment(std::string_view domain_xml) {
         return fail(ErrorKind::invalid_config, "the firmware volume cannot be a slice");
     }
     TRY(attachment.path.empty() ? read_iscsi_source(source, attachment) : Status());
+    for (const xml::Element& tpm : domain.child("devices").children("tpm")) {
+        attachment.uses_swtpm |= tpm.child("backend").attribute("type") == "emulator";
+    }
     attachment.xml = fmt::format(
         "<domain>{}<metadata><f:state xmlns:f='{}'><disk>{}</disk></f:state></metadata></domain>",
         domain.child("uuid").dump(), firmware_state::namespace_uri, source.dump());

@@ -18,6 +18,7 @@ struct Attachment {
     initiator::Login login{}; ///< without the password
     std::string secret{};     ///< the UUID or usage of the libvirt secret that has it
     std::string xml{};        ///< the least of the domain that parse_attachment() needs
+    bool uses_swtpm = false;
 
     [[nodiscard]] std::string name() const;
 };

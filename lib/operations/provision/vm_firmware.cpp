@@ -6,9 +6,13 @@
 #include <twinsite/base/file.hpp>
 #include <twinsite/base/text.hpp>
 #include <twinsite/firmware/record.hpp>
+#include <twinsite/firmware/swtpm.hpp>
 #include <twinsite/site/firmware_state.hpp>
 
 #include <fmt/format.h>
+
+#include <map>
+#include <vector>
 
 namespace twinsite::operations {
 
@@ -49,15 +53,31 @@ Status import_firmware_state(Environment& env, site::Xml domain, FirmwareDesign&
     return {};
 }
 
-Status require_on_compute_hosts(Environment& env, const site::Topology& topology,
-                                const std::string& file, std::string_view remedy) {
+Answers probe_firmware_hosts(Environment& env, const site::Topology& topology,
+                             const std::vector<std::string>& argv) {
     std::map<std::string, deploy::Errand> requests;
     for (const site::Node& node : topology.nodes) {
         if (node.compute) {
-            requests[node.name].run = {{"test", "-x", file}, {}};
+            requests[node.name].run = {argv, {}};
         }
     }
-    for (const auto& [host, answer] : env.remote.ask_each(requests, std::chrono::minutes(1))) {
+    return env.remote.ask_each(requests, std::chrono::minutes(1));
+}
+
+Status require_supported_swtpm(Environment& env, const site::Topology& topology) {
+    for (const auto& [host, answer] : probe_firmware_hosts(env, topology, {"swtpm", "--version"})) {
+        const Status supported =
+            answer ? firmware::check_swtpm_version(answer->output.out) : fail(answer.error());
+        if (!supported) {
+            return fail(supported.error().in(host));
+        }
+    }
+    return {};
+}
+
+Status require_on_compute_hosts(Environment& env, const site::Topology& topology,
+                                const std::string& file, std::string_view remedy) {
+    for (const auto& [host, answer] : probe_firmware_hosts(env, topology, {"test", "-x", file})) {
         if (!answer) {
             return fail(answer.error().in(host));
         }
@@ -169,6 +189,7 @@ Result<Plan> plan_firmware(Environment& env, const site::Topology& topology,
     if (site::has_emulated_tpm(domain)) {
         TRY(require_on_compute_hosts(env, topology, "/usr/bin/swtpm_setup",
                                      "install the package swtpm-tools"));
+        TRY(require_supported_swtpm(env, topology));
     }
     if (design.volume.empty()) {
         return Plan();

@@ -16,6 +16,7 @@ using ::testing::HasSubstr;
 class FirmwareHosts : public twinsite::testing::FakeStorage {
 public:
     std::string written_to = "red/v1"; ///< by the running guest's twinsite-firmware-state
+    std::string swtpm_version = "0.7.1";
 
     explicit FirmwareHosts(const std::string& minor = "2") {
         for (const char* host : {"h1", "h2"}) {
@@ -25,12 +26,15 @@ public:
         fill(2, 'c');
         std::ofstream(env.root / minor) << firmware::MemoryVolume().image;
         create_symlink(env.root / minor, env.root / "e"); // its replicas, whose names end in "e"
-        nodes.on_request = [plain = nodes.on_request](const auto& node, const auto& request) {
+        nodes.on_request = [this, plain = nodes.on_request](const auto& node, const auto& request) {
             auto answer = plain(node, request);
             if (answer && request.run &&
                 std::ranges::count(request.run->argv, "domcapabilities") > 0) {
                 answer->output.out = "<domainCapabilities><os><enum><value>efi</value></enum></os>"
                                      "</domainCapabilities>";
+            }
+            if (answer && request.run && request.run->argv.front() == "swtpm") {
+                answer->output.out = "TPM emulator version " + swtpm_version + ", Copyright\n";
             }
             return answer;
         };
@@ -126,6 +130,10 @@ TEST(FirmwareVolumes, vm_add_refuses_what_would_lose_the_state) {
         add.firmware_volume = used;
         EXPECT_THAT(refusal(add), HasSubstr(used));
     }
+    for (const char* version : {"0.8.0", "0.10.1", "0.70.0", ""}) {
+        hosts.swtpm_version = version;
+        EXPECT_THAT(refusal(uefi_vm()), HasSubstr("h1: the TPM requires swtpm 0.7"));
+    }
     remove(hosts.on("h2", "/usr/bin/swtpm_setup"));
     EXPECT_THAT(refusal(uefi_vm()), HasSubstr("swtpm-tools"));
     ASSERT_FALSE(
@@ -156,6 +164,18 @@ TEST(FirmwareVolumes, a_given_domain_keeps_its_state) {
     EXPECT_FALSE(hosts.design(add));
     add.firmware_volume = "";
     EXPECT_EQ(hosts.design(add).value().firmware.volume, "");
+}
+
+TEST(FirmwareVolumes, a_copy_of_a_uefi_vm_without_one_gets_none) {
+    FirmwareHosts hosts;
+    site::Xml domain = hosts.domain_of("web");
+    domain.ensure("os").set("firmware", "efi");
+    site::add_tpm(domain);
+    hosts.put("h1", "/etc/web.xml", to_text(domain));
+    const VmDesign copy = hosts.design({.vm = {"db", {"red/v1"}, {}}, .like = "web"}).value();
+    EXPECT_TRUE(site::has_emulated_tpm(copy.guest.domain));
+    EXPECT_FALSE(site::has_firmware_volume(copy.guest.domain));
+    EXPECT_EQ(copy.disks.size(), 1U);
 }
 
 TEST(FirmwareVolumes, a_copy_of_a_vm_gets_its_own) {
