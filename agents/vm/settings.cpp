@@ -227,6 +227,10 @@ Result<Settings> read_settings(const ocf::Request& request) {
     } else {
         log::warning("{}; continuing with agent,acpi", modes.error().message);
     }
+    if (settings.hypervisor.starts_with("xen")) {
+        // Xen has no guest agent, and reports success for the power button that a PVH guest lacks.
+        std::ranges::replace(settings.shutdown_modes, ShutdownMode::agent, ShutdownMode::automatic);
+    }
     if (auto checked = check(settings); !checked && !lenient) {
         return fail(checked.error());
     }

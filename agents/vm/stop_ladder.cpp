@@ -51,6 +51,10 @@ Milliseconds turn_of(const StopSchedule& schedule, std::size_t index) {
 
 StopStep ask_running(const StopSchedule& schedule, const StopProgress& progress,
                      const Observation& seen) {
+    // A failed migration leaves a Xen guest suspended, while libvirt still reports it as running.
+    if (seen.guest_process.is_xen_domain() && seen.guest_process.state == 'Z' && !progress.asked) {
+        return harder(schedule, progress, seen);
+    }
     // libvirt cannot resume a guest that xl has paused.
     const bool paused = seen.guest_process.is_xen_domain() && seen.guest_process.stopped();
     const bool more = !paused && progress.modes_tried < schedule.modes.size();

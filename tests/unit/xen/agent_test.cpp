@@ -89,6 +89,27 @@ TEST_F(XenAgent, the_default_stop_asks_the_guest) {
     EXPECT_EQ(act("monitor"), ExitCode::not_running);
 }
 
+TEST_F(XenAgent, the_default_stop_does_not_rely_on_the_power_button_of_a_pvh_guest) {
+    host.cannot_be_asked = {ShutdownMode::agent};
+    host.run_guest(rot);
+    set("shutdown_timeout", "40");
+    const TimePoint began = clock.now();
+    EXPECT_EQ(act("stop"), ExitCode::success);
+    EXPECT_EQ(done, "shutdown ");
+    EXPECT_LT(clock.now() - began, std::chrono::seconds(1));
+}
+
+TEST_F(XenAgent, a_guest_that_a_failed_migration_left_suspended_is_destroyed_at_once) {
+    host.run_guest(rot);
+    state = "---ss-";
+    obeys = false;
+    set("shutdown_timeout", "40");
+    const TimePoint began = clock.now();
+    EXPECT_EQ(act("stop"), ExitCode::success);
+    EXPECT_EQ(done, "destroy ");
+    EXPECT_LT(clock.now() - began, std::chrono::seconds(5));
+}
+
 TEST_F(XenAgent, a_guest_that_xl_has_paused_is_degraded_and_resumed_for_its_shutdown) {
     host.run_guest(rot);
     state = "--p---";
