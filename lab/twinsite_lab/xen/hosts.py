@@ -1,6 +1,7 @@
 """Emulated machines that run Xen. They share one network, which has no connection to this machine."""
 
 import os
+import re
 import secrets
 import shutil
 import socket
@@ -26,12 +27,22 @@ def wait_until(condition: Callable[[], object], what: str) -> None:
         time.sleep(0.3)
 
 
+def write_guest_variants(directory: Path) -> None:
+    """guest.xml boots through GRUB, which is slow under emulation. These load the kernel from dom0."""
+    kernel = f"<kernel>/boot/vmlinux</kernel><initrd>/lab/guest-initrd</initrd><cmdline>{system.KERNEL_OPTIONS}</cmdline>"
+    pv = re.sub("<kernel>.*</kernel>", kernel, (directory / "guest.xml").read_text()).replace(">256<", ">192<")
+    pvh = pv.replace('"xenpv">xen<', '"xenpvh">xenpvh<').replace("</os>", "</os><features><acpi/><apic/><pae/></features>")
+    for name, text in {"pv": pv, "pvh": pvh, "large": pv.replace(">192<", ">700<")}.items():
+        (directory / f"{name}.xml").write_text(text)
+
+
 def prepare(directory: Path, build: Path) -> Path:
     """Fills DIRECTORY, which the hosts see as /lab. Returns their root."""
     root, boot = system.ensure()
     shutil.copytree(boot, directory, dirs_exist_ok=True)
     shutil.copytree(system.FILES, directory, dirs_exist_ok=True)
     shutil.copytree(SOURCE.parent / "share/libvirt", directory / "hooks")
+    write_guest_variants(directory)
     (directory / "bin").mkdir()
     for pattern in ("vm*", "iscsi-target", "iscsi-initiator", "twinsite", "twinsite-libvirt-hook", "twinsite-multipath"):
         for program in (build / "bin").glob(pattern):
@@ -52,7 +63,7 @@ class Host:
             str(SOURCE.parent / "tests/support/in-root"), "--bind", f"{root}=/mnt", "--bind", f"{directory}=/lab",
             "qemu-system-x86_64", "-accel", "tcg", "-cpu", "qemu64,+npt", "-m", "1536", "-nodefaults", "-display", "none",
             "-no-reboot", "-serial", "stdio", "-kernel", "/mnt/boot/xen", "-append", XEN_OPTIONS,
-            "-initrd", f"/mnt/boot/vmlinux console=hvc0 quiet mitigations=off cryptomgr.notests lab_host={number},/lab/initrd",
+            "-initrd", f"/mnt/boot/vmlinux {system.KERNEL_OPTIONS} lab_host={number},/lab/initrd",
             "-virtfs", f"{share},path=/mnt,mount_tag=root", "-virtfs", f"{share},path=/lab,mount_tag=lab",
             "-drive", "file=/lab/guest.raw,format=raw,if=virtio,cache=unsafe,file.locking=off",
             "-drive", "file=/lab/grants.raw,format=raw,if=virtio,cache=unsafe,file.locking=off",

@@ -19,7 +19,7 @@ from .system import GUEST_FILE_SYSTEM_MIB
 ERROR, NOT_RUNNING, DEGRADED = 1, 7, 190
 PORTALS = ("iqn=iqn.2026-11.example:red", "alua_portals='xen1=192.0.2.1 xen2=192.0.2.2'")
 TARGET = (*PORTALS, "implementation=lio", "luns='0=/dev/vda 1=/dev/vdb'", "grant_lun=1", "alua_id=1")
-VM = ("config=/lab/guest.xml", "hypervisor=xen:///system", "migration_transport=tcp")
+VM = ("config=/lab/pv.xml", "hypervisor=xen:///system", "migration_transport=tcp")
 
 
 def agent(program: str, action: str, *parameters: str) -> str:
@@ -83,8 +83,7 @@ class Scenario:
         require(0 < report["xen"]["dom0_mib"] <= 1024 < report["memory_mib"], "the machine's memory was not detected")
 
     def start(self) -> None:
-        self.one.run("sed 's/>256</>700</' /lab/guest.xml >/tmp/large.xml")
-        self.one.run(vm("start", "config=/tmp/large.xml"), ERROR, "needs 700 MiB")
+        self.one.run(vm("start", "config=/lab/large.xml"), ERROR, "needs 700 MiB")
         self.one.run(vm("start"))
         self.expect_boot()
         self.one.run(MONITOR)
@@ -107,24 +106,33 @@ class Scenario:
         self.stop_gracefully(self.two)
 
     def without_libvirtd(self) -> None:
-        self.one.run(vm("start"))
+        self.one.run(vm("start", "config=/lab/guest.xml"))
         self.expect_boot()
         self.one.run("kill -KILL $(</run/libvirtd.pid)")
         self.one.run(MONITOR, DEGRADED, "is running, but")
         self.expect_writes()
         self.stop_gracefully(self.one)
+        self.one.run("libvirtd --daemon --listen && virsh list")
+        self.one.run(MONITOR, NOT_RUNNING)
 
     def started_by_xl(self) -> None:
         """Without the UUID, as is usual in xl's files."""
-        self.two.run("virsh domxml-to-native xen-xl --xml /lab/guest.xml | grep -v -e ^uuid -e ^vif >/tmp/pv.cfg")
+        self.two.run("virsh domxml-to-native xen-xl --xml /lab/pv.xml | grep -v -e ^uuid -e ^vif >/tmp/pv.cfg")
         self.two.run("twinsite-multipath acquire pv $(grep -o '/dev/disk/[^\"]*' /lab/guest.xml) && xl create /tmp/pv.cfg")
         self.expect_boot()
         self.two.run(MONITOR, ERROR, "exists as Xen domain")
         self.stop_gracefully(self.two)
 
+    def pvh(self) -> None:
+        """It migrates live without shadow paging, and has no power button."""
+        self.one.run(vm("start", "config=/lab/pvh.xml"))
+        self.expect_boot()
+        self.migrate()
+        self.stop_gracefully(self.two)
+
 
 STEPS = (Scenario.storage, Scenario.probe, Scenario.start, Scenario.migrate, Scenario.reboot, Scenario.stop,
-         Scenario.without_libvirtd, Scenario.started_by_xl)  # fmt: skip
+         Scenario.without_libvirtd, Scenario.started_by_xl, Scenario.pvh)  # fmt: skip
 
 
 def main() -> int:

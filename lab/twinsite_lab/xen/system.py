@@ -16,6 +16,7 @@ FILES = SOURCE / "xen"
 PACKAGES = ["xen-system-amd64", "libvirt-daemon-driver-xen", "grub-xen-host", "qemu-system-xen"]
 UNUSED = ["*/share/doc", "*/share/locale", "*/kernel/sound", "*/drivers/gpu", "*/drivers/media", "*/net/wireless",
           "*/net/ethernet"]  # fmt: skip
+KERNEL_OPTIONS = "console=hvc0 quiet mitigations=off cryptomgr.notests"
 GUEST_FILE_SYSTEM_MIB = 80  # xen/guest-init writes its records behind it
 
 
@@ -68,15 +69,15 @@ def build_boot_files(root: Path, directory: Path) -> None:
     (boot / "grub").mkdir(parents=True)
     write_initrd(root, FILES / "guest-init", ["xen-blkfront", "xen-netfront"], boot / "initrd")
     shutil.copy(root / f"boot/vmlinuz-{kernel_version(root)}", boot / "vmlinuz")
-    (boot / "grub/grub.cfg").write_text("linux /boot/vmlinuz console=hvc0 quiet mitigations=off cryptomgr.notests\n"
-                                        "initrd /boot/initrd\nboot\n")  # fmt: skip
+    (boot / "grub/grub.cfg").write_text(f"linux /boot/vmlinuz {KERNEL_OPTIONS}\ninitrd /boot/initrd\nboot\n")
     run("mke2fs", "-q", "-t", "ext4", "-b", "4096", "-O", "^has_journal", "-d", boot.parent, directory / "guest.raw",
         f"{GUEST_FILE_SYSTEM_MIB}M", timeout=300)  # fmt: skip
+    (boot / "initrd").rename(directory / "guest-initrd")
     shutil.rmtree(boot.parent)
 
 
 def ensure() -> tuple[Path, Path]:
-    """Returns the root, and the directory with the hosts' initrd and the guest's disk."""
+    """Returns the root, and the directory with the initrds and the guest's disk."""
     base = full_root.ensure()
     root = cached("xen-root", [base.name, *PACKAGES, *UNUSED], lambda path: unpack_packages(base, path))
     sources = [path.read_text() for path in (Path(__file__), FILES / "host-init", FILES / "guest-init")]
