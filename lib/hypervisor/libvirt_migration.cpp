@@ -1,12 +1,15 @@
 #include "lib/hypervisor/libvirt_implementation.hpp"
 #include "lib/hypervisor/libvirt_xen.hpp"
 #include "lib/hypervisor/outgoing_connections.hpp"
+#include "lib/hypervisor/status_files.hpp"
 #include "lib/hypervisor/typed_parameters.hpp"
 
 #include <twinsite/hypervisor/libvirt.hpp>
 
 #include <fmt/format.h>
 
+#include <filesystem>
+#include <optional>
 #include <string_view>
 
 namespace twinsite::hypervisor {
@@ -14,6 +17,7 @@ namespace twinsite::hypervisor {
 namespace {
 
 constexpr Milliseconds progress_interval{1000};
+constexpr Milliseconds departure_interval{5};
 constexpr Milliseconds question_timeout{2000};
 constexpr Milliseconds resume_timeout{5000};
 constexpr Milliseconds peer_timeout{30000}; // libvirt's own keepalive gives up after as long
@@ -84,7 +88,7 @@ public:
                                                               : fail(last_error("resume"));
                 });
             });
-        static_cast<void>(resumed);
+        wanted_ = !resumed;
     }
 
 private:
@@ -92,6 +96,50 @@ private:
     DomainIdentity identity_;
     bool wanted_;
 };
+
+/// Detects that the source has committed the migration. libvirt's call returns only after qemu has
+/// exited, which it checks every 200 ms (virProcessKillPainfully).
+class Departure {
+public:
+    Departure(const std::string& uri, const DomainIdentity& identity) {
+        const auto processes = guest_processes_for(uri);
+        if (const auto process = processes->glance(identity)) {
+            pid_ = process->pid;
+            file_ = processes->status_file(identity);
+        }
+    }
+
+    /// True only when the status file has changed. False proves nothing.
+    bool just_committed() {
+        std::error_code error;
+        const auto written = std::filesystem::last_write_time(file_, error);
+        if (error || written == written_) {
+            return false;
+        }
+        written_ = written;
+        const auto entry = read_status_file(file_);
+        return entry && entry->process == pid_ && entry->handed_over;
+    }
+
+private:
+    pid_t pid_ = 0;
+    std::filesystem::path file_;
+    std::filesystem::file_time_type written_;
+};
+
+/// The result of the transfer, if it ends in time. Resumes the guest as soon as that is safe.
+std::optional<Status> await_transfer(BackgroundCall<void>& running, Departure& departure,
+                                     Arrival& arrival, Clock& clock, const Deadline& deadline) {
+    for (;;) {
+        auto ended = running.wait(clock, deadline.within(clock, departure_interval));
+        if (ended ? ended->has_value() : departure.just_committed()) {
+            arrival.resume();
+        }
+        if (ended || deadline.passed(clock)) {
+            return ended;
+        }
+    }
+}
 
 /// The guest's connection to its target must not outlive the target: while qemu writes the last
 /// pages it holds its big lock (qemu, migration/migration.c, migration_completion), so nothing
@@ -236,15 +284,14 @@ Status migrate(LibvirtConnection& connection, const DomainIdentity& identity,
                const Deadline& deadline) {
     Clock& clock = connection.clock();
     Arrival arrival(identity, request, clock);
+    Departure departure(connection.uri(), identity);
     PeerWatch peer(connection.uri(), identity, request);
     auto running = connection.start<void>(
         [identity, request](virConnectPtr open) { return transfer(open, identity, request); });
     Supervisor supervisor(connection.uri(), clock, identity, request);
     while (!deadline.passed(clock)) {
-        if (auto ended = running.wait(clock, deadline.within(clock, progress_interval)); ended) {
-            if (*ended) {
-                arrival.resume();
-            }
+        if (auto ended = await_transfer(running, departure, arrival, clock,
+                                        deadline.within(clock, progress_interval))) {
             return std::move(*ended);
         }
         peer.look();
@@ -256,9 +303,9 @@ Status migrate(LibvirtConnection& connection, const DomainIdentity& identity,
     if (!supervisor.in_post_copy()) {
         supervisor.abort();
     }
-    if (auto ended = running.wait(clock, Deadline::after(clock, abort_timeout)); ended) {
+    if (auto ended = await_transfer(running, departure, arrival, clock,
+                                    Deadline::after(clock, abort_timeout))) {
         if (*ended) {
-            arrival.resume();
             return {};
         }
         return fail(ErrorKind::timeout, "the migration was aborted at its deadline");

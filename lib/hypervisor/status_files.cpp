@@ -57,6 +57,15 @@ std::optional<uid_t> process_owner(const xml::Element& domain) {
     return std::nullopt;
 }
 
+/// See qemuMigrationSrcConfirmPhase and qemuProcessRecoverMigrationOut.
+bool is_handed_over(const xml::Element& status) {
+    const xml::Element job = status.child("job");
+    const xml::Element domain = status.child("domain");
+    return status.attribute("state") == "paused" && job.attribute("async") == "migration out" &&
+           job.attribute("phase") == "confirm3" && !domain.child("os").child("nvram") &&
+           !domain.child("devices").child("tpm");
+}
+
 } // namespace
 
 /// A file is <domstatus pid='...'><domain>...</domain></domstatus>.
@@ -79,7 +88,8 @@ std::optional<StatusEntry> read_status_file(const std::filesystem::path& file) {
         .process = static_cast<pid_t>(pid.value_or(-1)),
         .process_owner = process_owner(domain),
         .marked_for = domain.child("metadata").child("resource", mark_namespace).attribute("name"),
-        .at_rest = (state == "running" || state == "paused") && !status.child("job")};
+        .at_rest = (state == "running" || state == "paused") && !status.child("job"),
+        .handed_over = is_handed_over(status)};
 }
 
 std::vector<StatusEntry> read_status_files(const std::filesystem::path& folder) {

@@ -19,6 +19,9 @@ struct StatusEntry {
     std::optional<uid_t> process_owner; ///< by the domain's DAC label, when it has one
     std::string marked_for;             ///< a resource, as mark_name() writes it; "" for none
     bool at_rest = false;               ///< running or paused, and libvirt has no job with it
+    /// An outgoing migration is committed: libvirt ends this instance even if it is restarted, and
+    /// the instance has no UEFI variables or TPM state that it could still write as it exits.
+    bool handed_over = false;
 };
 std::optional<StatusEntry> read_status_file(const std::filesystem::path& file);
 std::vector<StatusEntry> read_status_files(const std::filesystem::path& folder);
