@@ -105,6 +105,11 @@ def set_intersite(up, networks=()):
         command(f"{'join' if up else 'cut'} sites {network}")
 
 
+def set_latency(round_trip_ms: float) -> None:
+    """Between the sites, on all networks."""
+    command(f"latency {round(round_trip_ms * 1000)}")
+
+
 def set_node_link(node, up, networks=()):
     """Takes the node's cable out of the switch, or puts it back."""
     for network in networks or NETWORKS + fabrics():

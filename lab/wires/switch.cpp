@@ -22,19 +22,43 @@ void Switch::forward(std::size_t from, FrameView frame) {
     const bool flood = is_for_all(to) || std::ranges::find(ports, to, &Port::mac) == ports.end();
     for (std::size_t i = 0; i < ports.size(); ++i) {
         if ((flood || ports[i].mac == to) && wiring_.connects(ports[from], ports[i])) {
-            stations_[i]->receive(frame);
+            if (const auto delay = wiring_.delay(ports[from], ports[i]); delay.count() > 0) {
+                delayed_.push_back({std::chrono::steady_clock::now() + delay, i,
+                                    Frame(frame.begin(), frame.end())});
+            } else {
+                stations_[i]->receive(frame);
+            }
         }
     }
 }
 
+void Switch::deliver_due_frames() {
+    while (!delayed_.empty() && delayed_.front().due <= std::chrono::steady_clock::now()) {
+        const DelayedFrame next = std::move(delayed_.front());
+        delayed_.pop_front();
+        stations_[next.port]->receive(next.frame);
+    }
+}
+
+timespec Switch::time_to_wait(int timeout) const {
+    using namespace std::chrono;
+    nanoseconds wait = milliseconds(timeout);
+    if (!delayed_.empty()) {
+        wait = std::clamp<nanoseconds>(delayed_.front().due - steady_clock::now(), 0ns, wait);
+    }
+    return {.tv_sec = duration_cast<seconds>(wait).count(), .tv_nsec = (wait % 1s).count()};
+}
+
 bool Switch::turn(int other, int timeout) {
+    deliver_due_frames();
     polls_.assign(1, {other, POLLIN, 0});
     ends_.clear();
     for (const auto& station : stations_) {
         station->wait_for(polls_, timeout);
         ends_.push_back(polls_.size());
     }
-    if (::poll(polls_.data(), polls_.size(), timeout) < 0) {
+    const timespec wait = time_to_wait(timeout);
+    if (::ppoll(polls_.data(), polls_.size(), &wait, nullptr) < 0) {
         return false; // a signal
     }
     std::size_t begin = 1;

@@ -5,6 +5,8 @@
 #include "lab/wires/station.hpp"
 #include "lab/wires/wiring.hpp"
 
+#include <chrono>
+#include <deque>
 #include <memory>
 #include <string>
 #include <vector>
@@ -27,10 +29,19 @@ public:
     bool turn(int other, int timeout);
 
 private:
+    struct DelayedFrame {
+        std::chrono::steady_clock::time_point due;
+        std::size_t port = 0;
+        Frame frame;
+    };
+
     void forward(std::size_t from, FrameView frame);
+    void deliver_due_frames();
+    [[nodiscard]] timespec time_to_wait(int timeout) const;
 
     Wiring wiring_;
     std::vector<std::unique_ptr<Station>> stations_;
+    std::deque<DelayedFrame> delayed_;
     std::vector<pollfd> polls_;
     std::vector<std::size_t> ends_; ///< of each station's part of them
 };

@@ -29,8 +29,17 @@ bool Wiring::connects(const Port& from, const Port& to) const {
     return false;
 }
 
+std::chrono::microseconds Wiring::delay(const Port& from, const Port& to) const {
+    const bool local = std::ranges::find_first_of(from.sites, to.sites) != from.sites.end();
+    return local ? std::chrono::microseconds(0) : round_trip_ / 2;
+}
+
 Status Wiring::command(std::string_view text) {
     const auto words = split(text);
+    if (words.size() == 2 && words[0] == "latency") {
+        round_trip_ = std::chrono::microseconds(TRY(parse_integer(words[1], 0, 1'000'000)));
+        return {};
+    }
     const bool cut = !words.empty() && words[0] == "cut";
     const bool both_sites = words.size() == 3 && words[1] == "sites";
     if (words.size() < 2 || words.size() > 3 || (!cut && words[0] != "join")) {

@@ -5,6 +5,7 @@
 
 #include <twinsite/base/result.hpp>
 
+#include <chrono>
 #include <map>
 #include <set>
 #include <string>
@@ -31,6 +32,10 @@ public:
     /// Whether a frame gets from one port to the other; never to itself.
     [[nodiscard]] bool connects(const Port& from, const Port& to) const;
 
+    /// Half the round-trip time between the sites; zero for ports that have a site in common.
+    [[nodiscard]] std::chrono::microseconds delay(const Port& from, const Port& to) const;
+
+    /// "latency MICROSECONDS": the round-trip time between the sites.
     /// "cut sites NETWORK", "join sites NETWORK": the cable between the sites; "cut PORT [SITE]",
     /// "join PORT [SITE]": that of one port, or of a third place the one to SITE. Errors
     /// invalid_config, not_found.
@@ -40,6 +45,7 @@ private:
     [[nodiscard]] bool plugged(const Port& port, const std::string& site) const;
 
     std::vector<Port> ports_;
+    std::chrono::microseconds round_trip_{};
     std::set<std::string> cut_networks_;
     std::set<std::pair<std::string, std::string>> unplugged_; ///< port, site
 };

@@ -65,6 +65,20 @@ TEST_F(Cables, a_node_loses_one_network) {
     EXPECT_THAT(reached(3), ElementsAre("c.storage"));
 }
 
+TEST_F(Cables, latency_applies_only_between_the_sites) {
+    const auto delay = [&](std::size_t from, std::size_t to) {
+        return wiring.delay(wiring.ports()[from], wiring.ports()[to]).count();
+    };
+    EXPECT_EQ(delay(0, 2), 0);
+    order("latency 1000");
+    EXPECT_FALSE(wiring.command("latency -1"));
+    EXPECT_FALSE(wiring.command("latency 1ms"));
+    EXPECT_EQ(delay(0, 2), 500);
+    EXPECT_EQ(delay(4, 3), 500);
+    EXPECT_EQ(delay(0, 1), 0);
+    EXPECT_EQ(delay(0, 5), 0);
+}
+
 TEST_F(Cables, what_is_no_command_changes_nothing) {
     for (const char* text : {"", "cut", "cut sites", "cut nobody", "mend a.cluster", "cut a b c"}) {
         EXPECT_FALSE(wiring.command(text)) << text;
