@@ -110,7 +110,6 @@ Result<std::string> common_record(const Target& target, const Attachment& attach
                                    "iface.transport_name = tcp\n"
                                    "node.session.scan = manual\n"
                                    "node.session.initial_login_retry_max = 0\n"
-                                   "node.session.timeo.replacement_timeout = 1\n"
                                    "node.conn[0].timeo.logout_timeout = 3\n",
                                    target.iqn, iface_of(attachment.volume));
     if (!attachment.initiator.empty()) {
@@ -200,6 +199,10 @@ bool is_outdated(const Host& host, const Target& target, const Attachment& attac
 }
 
 Status log_out(const Host& host, const Session& session, const Deadline& deadline) {
+    // A logout would cut path_retry_delay short. After that delay, the state is FREE.
+    if (session.mapped && attribute_text(session_directory(host, session) / "state") == "FAILED") {
+        return fail(ErrorKind::conflict, "the session to " + session.address + " is in recovery");
+    }
     return iscsiadm(host, {"--mode=session", "--sid=" + session.id, "--logout"}, nothing_found,
                     deadline);
 }

@@ -18,6 +18,11 @@ inline constexpr std::array daemon_settings{Setting{"polling_interval", "1"},
                                             Setting{"max_polling_interval", "1"},
                                             Setting{"queue_without_daemon", "yes"}};
 
+/// Seconds from the failure of a connection until its writes are retried on another path. The
+/// target must have closed it by then, or a delayed write could overwrite a newer one. That takes
+/// up to 9 s (docs/dev/decisions/0111-alua-target.md).
+inline constexpr std::string_view path_retry_delay = "10";
+
 /// The section "device", for every initiator.
 inline constexpr std::array device_settings{Setting{"vendor", "TWINSITE"},
                                             Setting{"product", "VIRTUAL-DISK"},
@@ -28,18 +33,20 @@ inline constexpr std::array device_settings{Setting{"vendor", "TWINSITE"},
                                             Setting{"path_checker", "tur"},
                                             Setting{"failback", "immediate"},
                                             Setting{"no_path_retry", "queue"},
-                                            Setting{"fast_io_fail_tmo", "1"}};
+                                            Setting{"fast_io_fail_tmo", path_retry_delay}};
 
 /// Added to that section on VM hosts. The udev rules recognize a map by its name.
 inline constexpr std::array vm_host_settings{Setting{"skip_kpartx", "yes"},
                                              Setting{"user_friendly_names", "yes"},
                                              Setting{"alias_prefix", "twinsite_mpath"}};
 
-/// For open-iscsi's node records. A silent path fails after 1 + 2 s plus fast_io_fail_tmo.
-inline constexpr std::array session_settings{Setting{"node.conn[0].timeo.noop_out_interval", "1"},
-                                             Setting{"node.conn[0].timeo.noop_out_timeout", "2"},
-                                             Setting{"node.conn[0].timeo.login_timeout", "3"},
-                                             Setting{"node.session.reopen_max", "0"}};
+/// For open-iscsi's node records. A silent path fails after 1 + 2 s plus path_retry_delay.
+inline constexpr std::array session_settings{
+    Setting{"node.conn[0].timeo.noop_out_interval", "1"},
+    Setting{"node.conn[0].timeo.noop_out_timeout", "2"},
+    Setting{"node.conn[0].timeo.login_timeout", "3"},
+    Setting{"node.session.timeo.replacement_timeout", path_retry_delay},
+    Setting{"node.session.reopen_max", "0"}};
 
 inline constexpr const char* daemon_file = "/etc/multipath/conf.d/twinsite.conf";
 

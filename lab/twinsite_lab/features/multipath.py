@@ -132,6 +132,17 @@ def fabrics(lab: Lab) -> None:
             wait_for("the finding to clear", lambda: "fabric-lost" not in lab.findings(), 60)
 
 
+def late_writes(lab: Lab) -> None:
+    """A write that one fabric delivers late must not overwrite a newer one that took the other fabric."""
+    def connected() -> bool:
+        return lab.output("multipathd show paths raw format %T", lab.server()).split().count("ready") == 2
+
+    for fabric, seconds in zip(FABRICS, (4.3, 13.5)):
+        wait_for("the server's active paths", connected, 60)
+        lab.run(f"/lab/source/late-writes {lun.exported()['device']} {fabric}0 {seconds}", lab.server())
+    wait_for("the server's active paths", connected, 60)
+
+
 def power_cut(lab: Lab) -> None:
     lun.return_home(lab)
     with lun.under_load(lab) as (counter, fio):
@@ -250,5 +261,5 @@ def stop(lab: Lab) -> None:
         require("mpath-" not in lab.output("dmsetup info -c -o uuid", node), f"{node.name} still has a multipath device")
 
 
-STEPS = (preflight, create, export, flushes, guest, moves, fabrics, power_cut, partition, lost_paths, killed_guest, grow, backup,
-         move_disk, conformance, unexport, stop)
+STEPS = (preflight, create, export, flushes, guest, moves, fabrics, late_writes, power_cut, partition, lost_paths, killed_guest,
+         grow, backup, move_disk, conformance, unexport, stop)

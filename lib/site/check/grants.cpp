@@ -47,6 +47,12 @@ std::vector<Finding> check_grants(const Topology& topology) {
         if (lun.has_grants() ? !lun.target.grant_enforce
                              : used.contains(lun.name) && !lun.datastore) {
             findings.push_back(finding_without_grants(lun));
+            // LIO's session timeouts can be shortened only in an ACL.
+            if (lun.target.portals.size() > 1 && lun.target.initiators.empty()) {
+                findings.back().severity = Severity::warning;
+                findings.back().problem +=
+                    "; a write that is delayed in one fabric can also overwrite newer data";
+            }
         }
     }
     return findings;

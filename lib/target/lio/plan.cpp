@@ -285,7 +285,7 @@ private:
             wanted_.initiators, [&](const Initiator& one) { return acl_name(one.name) == name; });
         const Initiator initiator = listed == wanted_.initiators.end() ? Initiator{name} : *listed;
         folder(path, fmt::format("initiator {}", initiator.name));
-        if (wanted_.alua) { // the minimum: a host retries a silent session's writes on another path
+        if (wanted_.alua) { // the minimum; multipath::path_retry_delay depends on both
             write(path + "/attrib/nopin_timeout", "3", "session timeouts");
             write(path + "/attrib/nopin_response_timeout", "3", "session timeouts");
         }

@@ -98,6 +98,17 @@ TEST_F(FixedPortals, that_cannot_work_are_refused) {
     expect_refused("a datastore has no iSCSI target", [](Lun& lun) { lun.datastore = true; });
 }
 
+TEST_F(FixedPortals, on_two_fabrics_need_acls_to_reject_delayed_writes) {
+    red.target.grant_volume.clear();
+    red.target.initiators.clear();
+    EXPECT_THAT(summary(check(topology)), HasSubstr("delayed in one fabric"));
+    red.target.initiators = {"iqn.2020-01.example:host"};
+    EXPECT_THAT(summary(check(topology)), Not(HasSubstr("delayed in one fabric")));
+    red.target.initiators.clear();
+    red.target.portals.resize(1);
+    EXPECT_THAT(summary(check(topology)), Not(HasSubstr("delayed in one fabric")));
+}
+
 TEST_F(FixedPortals, a_client_has_its_volumes_to_itself) {
     topology.vms.erase(topology.vms.begin());
     red.target.clients = {{"iqn.2020-01.example:db", {"rot"}, "db", "/etc/db.chap"}};
