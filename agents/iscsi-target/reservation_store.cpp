@@ -5,6 +5,7 @@
 #include <twinsite/base/reservation_reset.hpp>
 #include <twinsite/block/facts.hpp>
 #include <twinsite/block/mapping.hpp>
+#include <twinsite/block/switch_name.hpp>
 #include <twinsite/grant/store.hpp>
 #include <twinsite/log/log.hpp>
 #include <twinsite/target/aptpl.hpp>
@@ -28,6 +29,7 @@ constexpr std::uint64_t index_offset = 2 * grant::copy_bytes;
 /// ext4 needs 8 MiB to have a journal.
 constexpr block::Extent store_extent{index_offset + grant::block_bytes, 9 * grant::copy_bytes,
                                      grant::block_bytes};
+constexpr std::uint64_t store_sectors = store_extent.bytes / block::sector_bytes;
 constexpr Milliseconds unmount_timeout{10000};
 constexpr Milliseconds unmount_interval{10};
 
@@ -89,6 +91,8 @@ ReservationStore::ReservationStore(std::string_view iqn, process::CommandRunner&
                                    const TimeLimit& limit)
     : directory_(target::lio_reservation_directory())
     , mount_point_(directory_ / ("twinsite-" + target::derived_serial(iqn, 0)))
+    , mapping_(
+          fmt::format("{}reservations:{}", block::switch_prefix, target::derived_serial(iqn, 0)))
     , runner_(runner)
     , limit_(limit) {}
 
@@ -106,6 +110,19 @@ bool ReservationStore::mounted() const {
     return inside ? inside != block::device_number(directory_) : inside.error().error_number == EIO;
 }
 
+Result<block::Mappings> ReservationStore::mappings() const {
+    // The mount point is created first. Other targets must not depend on the device mapper.
+    std::error_code error;
+    if (!std::filesystem::exists(mount_point_, error) && !error) {
+        return block::Mappings{};
+    }
+    return block::find_mappings(mapping_);
+}
+
+Result<bool> ReservationStore::is_open() const {
+    return mounted() || !TRY(mappings()).empty();
+}
+
 bool ReservationStore::saves(const target::Lun& lun) const {
     struct statvfs info {};
     std::error_code missing;
@@ -115,7 +132,12 @@ bool ReservationStore::saves(const target::Lun& lun) const {
 }
 
 Status ReservationStore::mount(const std::string& device, bool format) const {
-    TRY(target::load_kernel_module("loop", runner_, limit_.deadline));
+    for (const char* module : {"loop", "dm_zero"}) {
+        TRY(target::load_kernel_module(module, runner_, limit_.deadline));
+    }
+    // If an earlier mount still exists somewhere, its cache must never reach the volume.
+    TRY(block::remove_mapping(mapping_).map_error(
+        [&](const Error& error) { return error.in("removing " + mapping_); }));
     const FileDescriptor volume(::open(device.c_str(), O_RDWR | O_DIRECT | O_CLOEXEC));
     if (!volume.valid()) {
         return fail(error_from_errno(errno, device));
@@ -130,10 +152,12 @@ Status ReservationStore::mount(const std::string& device, bool format) const {
         TRY(runner_.run_ok(mkfs, limit_.deadline).map([](const std::string&) {}));
     }
     TRY(make_state_folder(mount_point_));
+    TRY(block::set_mapping(mapping_, {store_sectors, "linear", loop.path + " 0"}));
+    const std::string path = TRY(block::find_mappings(mapping_))[mapping_].path;
     // LIO does not sync its file before it acknowledges a command.
     constexpr unsigned long flags =
         MS_SYNCHRONOUS | MS_DIRSYNC | MS_NOATIME | MS_NODEV | MS_NOEXEC | MS_NOSUID;
-    if (::mount(loop.path.c_str(), mount_point_.c_str(), "ext4", flags, "errors=remount-ro") != 0) {
+    if (::mount(path.c_str(), mount_point_.c_str(), "ext4", flags, "errors=remount-ro") != 0) {
         const Error error = error_from_errno(errno, "cannot mount the reservation store");
         const int number = error.error_number;
         const bool corrupt = number == EINVAL || number == EUCLEAN || number == EBADMSG;
@@ -217,14 +241,29 @@ Status ReservationStore::abandon(const std::string& device) {
     return known && !known->empty() ? write_index(device, {}) : Status();
 }
 
+// Unmounting writes, so it would block while the mirror suspends I/O. Those writes can be dropped:
+// every change is already in the journal, which the next mount replays.
+Status ReservationStore::release_volume(const block::Mapping& mapping,
+                                        const Deadline& deadline) const {
+    const std::string& table = mapping.table.parameters;
+    const auto loop =
+        fmt::format("/sys/dev/block/{}/loop/backing_file", table.substr(0, table.find(' ')));
+    const auto backing_file = read_file(loop);
+    TRY(block::set_mapping(mapping_, {store_sectors, "zero", ""}));
+    // The mirror cannot be demoted until the kernel has detached the loop device.
+    if (backing_file && !poll_until(limit_.clock, deadline, unmount_interval,
+                                    [&] { return read_file(loop) != backing_file; })) {
+        log::warning("a loop device still holds {}", trim(*backing_file));
+    }
+    return {};
+}
+
 Status ReservationStore::close() const {
     const Deadline deadline = limit_.deadline.within(limit_.clock, unmount_timeout);
-    std::string loop;
-    if (mounted()) {
-        loop = fmt::format("/sys/dev/block/{}/loop/backing_file",
-                           block::device_number(mount_point_).value_or(""));
+    const auto found = TRY(mappings());
+    if (!found.empty()) {
+        TRY(release_volume(found.begin()->second, deadline));
     }
-    const auto backing_file = read_file(loop);
     int error = 0;
     poll_until(limit_.clock, deadline, unmount_interval, [&] {
         error = mounted() && ::umount(mount_point_.c_str()) != 0 ? errno : 0;
@@ -241,10 +280,10 @@ Status ReservationStore::close() const {
         }
     }
     std::filesystem::remove(mount_point_, ignored); // also unmounts it in other mount namespaces
-    // The mirror cannot be demoted until the kernel has detached the loop device.
-    if (backing_file && !poll_until(limit_.clock, deadline, unmount_interval,
-                                    [&] { return read_file(loop) != backing_file; })) {
-        log::warning("a loop device still holds {}", trim(*backing_file));
+    if (!found.empty() && !poll_until(limit_.clock, deadline, unmount_interval, [&] {
+            return block::remove_mapping(mapping_).has_value();
+        })) {
+        log::warning("cannot remove the device {}", mapping_);
     }
     return {};
 }

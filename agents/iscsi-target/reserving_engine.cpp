@@ -34,9 +34,8 @@ Result<target::Exported> ReservingEngine::observe(const target::Specification& w
         return found;
     }
     const ReservationStore store = store_of(wanted.iqn);
-    if (found->presence == target::Presence::absent && store.mounted()) {
-        return target::Exported{target::Presence::leftover,
-                                "the reservation store is still mounted"};
+    if (found->presence == target::Presence::absent && TRY(store.is_open())) {
+        return target::Exported{target::Presence::leftover, "the reservation store is still open"};
     }
     for (const target::Lun& lun : wanted.luns) {
         if (lun.registrations && !store.saves(lun)) {

@@ -87,6 +87,20 @@ def move(lab: Lab) -> None:
         expect_preempted(lab, site)
 
 
+def suspension(lab: Lab) -> None:
+    """An idle target must stop while its mirror suspends I/O, because a failed stop fences the node."""
+    node = lab.hosts.location(TARGET)
+    lab.run("sync --file-system $(cat /sys/kernel/config/target/dbroot)/pr/twinsite-* && drbdadm suspend-io rz2", node)
+    try:
+        lab.run(f"crm_resource --resource {TARGET} --meta --set-parameter target-role --parameter-value Stopped")
+        lab.run("crm_resource --wait --timeout=40s")
+        lab.run("! losetup | grep drbd", node)
+    finally:
+        lab.run("drbdadm resume-io rz2", node)
+        lab.run(f"crm_resource --resource {TARGET} --meta --delete-parameter target-role")
+    expect_preempted(lab, "rz2")
+
+
 def damage(lab: Lab) -> None:
     lab.run("truncate -s 0 $(cat /sys/kernel/config/target/dbroot)/pr/twinsite-*/luns/*", lab.hosts.location(TARGET))
     for role in ("Stopped", "Started"):
@@ -105,4 +119,4 @@ def stop(lab: Lab) -> None:
     lab.run(f"{node} --logout && {node} -o delete", lab.node("server"))
 
 
-STEPS = (create, separation, preempt, power_failure, move, damage, stop)
+STEPS = (create, separation, preempt, power_failure, move, suspension, damage, stop)

@@ -55,6 +55,18 @@ def check_crash() -> None:
     run("iscsiadm", "-m", "session", "--logout")
 
 
+def check_stop_while_suspended() -> None:
+    run("sync", "--file-system", str(saved_file(1)))  # a stop does wait for writes that are under way
+    run("drbdsetup", "suspend-io", "0")
+    expect(target("stop"))
+    set_role("secondary")
+    run("drbdsetup", "resume-io", "0")
+    assert "twinsite" not in run("dmsetup", "ls")
+    set_role("primary")
+    expect(target("start"))
+    assert "Registrants Only" in reservation(1)
+
+
 def check_holder_without_password() -> None:
     name, file = next(iter(MEMBERS.items()))
     file.unlink()
@@ -104,6 +116,7 @@ for secret in MEMBERS.values():
 set_role("primary", "--force")
 expect(target("start"))
 check_crash()
+check_stop_while_suspended()
 check_holder_without_password()
 check_damage()
 check_outdated_reservations_do_not_return()
