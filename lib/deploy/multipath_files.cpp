@@ -204,7 +204,6 @@ std::vector<Check> check_multipath_files(const MultipathHost& host,
         checks.push_back({host.node, "multipath", verdict, one_line(file) + " " + text});
     };
     MultipathSections sections;
-    std::set<std::string> compatible;
     for (const auto& [path, text] : host.files) {
         if (path == multipath::daemon_file || path == multipath::udev_file) {
             if (!text.starts_with(multipath_file_marker) && text != multipath::udev_rules &&
@@ -213,7 +212,13 @@ std::vector<Check> check_multipath_files(const MultipathHost& host,
             }
         } else if (is_read_by_multipathd(path)) {
             read_multipath_sections(sections, path, text);
-            compatible.insert(path);
+        }
+    }
+    std::set<std::string> compatible;
+    for (const MultipathSection& section : sections) {
+        // A mere blacklist, which drbd-utils installs, is no sign of other multipath devices.
+        if (section.name != "blacklist" && section.name != "blacklist/device") {
+            compatible.insert(section.file);
         }
     }
     for (const MultipathSection& section : sections) {

@@ -39,6 +39,15 @@ TEST(MultipathFiles, settings_for_other_devices_are_no_conflict) {
     EXPECT_EQ(multipath_errors(for_all_vendors, "/etc/multipath/conf.d/z.conf.bak"), "");
 }
 
+TEST(MultipathFiles, only_a_file_that_configures_other_devices_gets_a_warning) {
+    const auto count = [](const char* text) {
+        return check_multipath_files({"h1", {{"/etc/multipath/conf.d/drbd.conf", text}}}, {})
+            .size();
+    };
+    EXPECT_EQ(count("blacklist {\n        devnode \"^drbd[0-9]+\"\n}\n"), 0U);
+    EXPECT_EQ(count(for_all_vendors), 1U);
+}
+
 TEST(MultipathFiles, conflicts_are_named) {
     for (const auto& [text, expected] : std::map<std::string, std::string>{
              {"defaults{\r\n\tpolling_interval\t\"10\"\r\n}", "polling_interval to \"10\""},
