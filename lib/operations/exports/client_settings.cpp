@@ -81,17 +81,23 @@ std::string linux_client_script(const ClientAccess& access) {
     };
     set("node.session.auth.authmethod", "CHAP");
     set("node.session.auth.username", access.client.chap_user);
+    const std::string configure =
+        fmt::format("mkdir -p /etc/multipath/conf.d\n"
+                    "cat >/etc/multipath/conf.d/twinsite-client.conf <<'END'\n{}END\n",
+                    multipath::daemon_configuration(false));
     if (several_paths) {
-        script += fmt::format("mkdir -p /etc/multipath/conf.d\n"
-                              "cat >/etc/multipath/conf.d/twinsite-client.conf <<'END'\n{}END\n"
-                              "modprobe -q scsi_dh_alua || true\n"
+        script += fmt::format("{}modprobe -q scsi_dh_alua || true\n"
                               "multipath -a {}\n"
                               "systemctl enable --now multipathd\nmultipathd reconfigure\n",
-                              multipath::daemon_configuration(false), access.wwid);
+                              configure, access.wwid);
         for (const auto& [name, value] : multipath::session_settings) {
             set(name, value);
         }
     } else {
+        script +=
+            fmt::format("# By default, multipathd would fail I/O after 5 s of a failover.\n"
+                        "if pidof multipathd >/dev/null; then\n{}multipathd reconfigure\nfi\n",
+                        configure);
         set("node.session.timeo.replacement_timeout", std::to_string(client_patience_s));
     }
     script += fmt::format(linux_login_script, fmt::arg("portals", join(access.portals, "' '")),

@@ -350,6 +350,7 @@ TEST(VolumeExport, a_shared_disk_gets_reservations_and_a_placement_rule) {
             .name = "red/shared", .initiator = exported_to, .vm = "web", .reservations = true}),
         "");
     EXPECT_THAT(hosts.reporter.text, HasSubstr("for portal in '192.0.2.101:3260';"));
+    EXPECT_THAT(hosts.reporter.text, HasSubstr("no_path_retry \"queue\""));
     EXPECT_THAT(hosts.topology().luns[0].target.reservation_volumes, ElementsAre("shared"));
     EXPECT_THAT(hosts.topology().anti_affinity,
                 ElementsAre(site::AntiAffinity{"shared-red-2", {"web"}, false, true}));
