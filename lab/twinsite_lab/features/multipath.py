@@ -121,12 +121,13 @@ def moves(lab: Lab) -> None:
 def fabrics(lab: Lab) -> None:
     lun.return_home(lab)
     with lun.under_load(lab) as (counter, fio):
-        for fabric in FABRICS:
+        for number, fabric in enumerate(FABRICS, 1):
             lun.set_fabric(lab, fabric, False)
             wait_for("the finding fabric-lost", lambda: "fabric-lost" in lab.findings(), 60)
             counter.wait_for_writes()
             fio.wait_for_writes()
             lab.run("twinsite status", status=1)
+            wait_for("the metrics to show it", lambda: lun.fabrics_down_in_metrics(lab) == [number] * 2, 30)
             lun.set_fabric(lab, fabric, True)
             lun.wait_for_paths(lab)
             wait_for("the finding to clear", lambda: "fabric-lost" not in lab.findings(), 60)

@@ -2,6 +2,7 @@
 
 import contextlib
 import json
+import re
 import shlex
 from collections.abc import Iterator
 from typing import Any
@@ -64,6 +65,13 @@ def set_fabric(lab: Lab, fabric: str, up: bool) -> None:
     print(f"\n{fabric} is {'up' if up else 'down'}", flush=True)
     for node in lab.layout.machines.values():
         network.set_node_link(node, up, [fabric])
+
+
+def fabrics_down_in_metrics(lab: Lab) -> list[int]:
+    """The fabric of each path of the guest's host that twinsited reports as down."""
+    metrics = lab.output("curl --silent --fail http://127.0.0.1:9943/metrics")
+    pattern = rf'^ha_cluster_twinsite_path_up(?=.*host="{HOST}").*fabric="(\d)".* 0$'
+    return list(map(int, re.findall(pattern, metrics, re.MULTILINE)))
 
 
 def wait_for_paths(lab: Lab) -> None:
