@@ -11,7 +11,6 @@ from twinsite_lab.layout import STATE, LabError
 
 # Each moment of a pause counts once, for the first of these that was under way.
 PHASES = ("notice", "fence", "first write", "promote", "stop", "export", "VM", "Pacemaker")
-ENGINES = ("notice", "fence", "promote", "first write")
 ACTION = re.compile(r"(\S+) (start|stop|promote|demote|migrate_to|migrate_from) \(call .*execution time ([\d.]+)(m?s)")
 
 
