@@ -100,6 +100,14 @@ def spans(lines, guest, lun, pause, launch):
         yield "first write", launch or served, end
 
 
+def plans(lines: list[tuple[float, str]], pause: tuple[float, float]) -> tuple[int, list[str]]:
+    """The number of scheduler runs during the pause, including discarded ones, and the causes of aborted transitions."""
+    begin, end = pause
+    during = sorted((at - begin, line) for at, line in lines if begin <= at <= end)
+    aborts = [f"{at:.2f} s: {found[0]}" for at, line in during if (found := re.search(r"Transition \S+ aborted[^|]*", line))]
+    return sum("Calculated transition" in line for _, line in during), aborts
+
+
 def shares(all_spans, pause):
     """{phase: seconds}"""
     begin, end = pause
