@@ -32,7 +32,7 @@ constexpr Milliseconds membership_timeout{5000};
 constexpr std::uint64_t records_reserve_bytes = std::uint64_t{2} << 20;
 
 fs::path runtime_directory(const std::string& name) {
-    return fs::path("/run/twinsite-nfs") / name;
+    return fs::path(runtime_root) / name;
 }
 
 /// On the mirror, but not exported.

@@ -14,6 +14,7 @@
 
 namespace twinsite::nfs {
 
+inline constexpr const char* runtime_root = "/run/twinsite-nfs";
 /// The shortest that the kernel accepts. An expired client keeps its locks until another one asks
 /// for them (Linux 5.19), so a short outage costs nothing.
 inline constexpr std::chrono::seconds lease_time{10};

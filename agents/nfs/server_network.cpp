@@ -15,6 +15,7 @@
 
 #include <algorithm>
 #include <cerrno>
+#include <optional>
 
 namespace twinsite::nfs {
 
@@ -53,6 +54,19 @@ Result<Uplink> find_uplink(const Server& server, const Host& host) {
     return Uplink{after("dev"), after("src")};
 }
 
+/// Brings INTERFACES up, and routes PEER through the last one.
+Status connect_to(const network::IpAddress& peer, const std::vector<std::string>& interfaces,
+                  const std::optional<network::IpAddress>& source = {}) {
+    const auto kernel = TRY(network::open_network(runtime_root));
+    unsigned index = 0;
+    for (const std::string& name : interfaces) {
+        index = TRY(kernel->interface_named(name)).index;
+        TRY(kernel->bring_up(index));
+    }
+    return kernel->add_route(
+        {.destination = peer, .prefix = peer.bits(), .interface = index, .source = source});
+}
+
 } // namespace
 
 Status create_network(const Server& server, const Host& host) {
@@ -64,15 +78,13 @@ Status create_network(const Server& server, const Host& host) {
     TRY(host.run({"ip", "link", "add", "link", uplink.nic, "name", nic, "netns", space, "type",
                   "macvlan", "mode", "bridge"}));
     // A host cannot reach a macvlan on its own interface.
-    TRY(host.run({"ip", "link", "add", link, "address", host_link_mac, "arp", "off", "up", "type",
-                  "veth", "peer", "name", "host0", "address", host_link_mac, "netns", space}));
-    const auto configure = [&]() -> Status {
-        TRY(host.run({"ip", "-batch", "-"},
-                     "link set lo up\nlink set host0 arp off up\nlink set " + nic + " up\n"));
-        return host.run({"ip", "route", "add", uplink.host_address, "dev", "host0"});
-    };
-    TRY(in_server_namespaces(server, configure));
-    return host.run({"ip", "route", "add", server.ip, "dev", link, "src", uplink.host_address});
+    TRY(host.run({"ip", "link", "add", link, "address", host_link_mac, "arp", "off", "type", "veth",
+                  "peer", "name", "host0", "address", host_link_mac, "arp", "off", "netns",
+                  space}));
+    const auto server_ip = TRY(network::parse_ip_address(server.ip));
+    const auto host_ip = TRY(network::parse_ip_address(uplink.host_address));
+    TRY(in_server_namespaces(server, [&] { return connect_to(host_ip, {"lo", nic, "host0"}); }));
+    return connect_to(server_ip, {link}, host_ip);
 }
 
 Status remove_network(const std::string& name, const Host& host) {
