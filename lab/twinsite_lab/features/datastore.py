@@ -4,12 +4,13 @@ import contextlib
 import time
 from collections.abc import Iterator
 
-from ..layout import STATE
+from ..layout import STATE, Node
 from .counter import Counter
 from .lab import GUEST, RECOVERY, VM, Lab, documented, once, require, wait_for
 
 PAGE = "datastores.md"
 STORE = "/srv/twinsite/store"
+ADDRESS = "10.77.2.111"
 ON_FILE, ON_VOLUME = "onfile", "onvolume"
 GRACE_PERIOD = 30  # seconds
 # Holds a lock as qemu does, so that losing it is a write error.
@@ -57,12 +58,16 @@ def move_to(lab: Lab, site: str) -> None:
     lab.hosts.settle()
 
 
+def migrate(lab: Lab, vm: str, node: Node) -> None:
+    if lab.hosts.location(f"vm_{vm}") is not node:
+        lab.run(f"twinsite vm migrate {vm} --to {node.name} --yes")
+
+
 def create(lab: Lab) -> None:
     run_once(lab, "store", documented(PAGE, "twinsite lun add").replace("198.51.100", "10.77.2").replace("500G", "2G"))
     run_once(lab, "spare", "twinsite lun add spare --datastore --home rz1 --size 64M --ip 10.77.2.112/24 --yes")
     for node in lab.layout.nodes.values():
         lab.output(f"mountpoint {STORE} && mountpoint /srv/twinsite/spare", node)
-    lab.run("twinsite whatif node:rz2-a; twinsite status")
 
 
 def pause(lab: Lab) -> None:
@@ -83,6 +88,13 @@ def disks(lab: Lab) -> None:
     lab.run(f"twinsite volume grow store/{ON_FILE}.qcow2 --size 24M --yes")
 
 
+def reports(lab: Lab) -> None:
+    require("% used" in lab.run("twinsite status || true"), "the status lacks the usage")
+    require("store" in lab.run("twinsite whatif --live --fail node:rz1-a"), "the prediction lacks the datastore")
+    errors = [each for each in lab.query("check --live")["findings"] if each["severity"] == "error"]
+    require(not errors, f"the check found errors: {errors}")
+
+
 def backup(lab: Lab) -> None:
     image, backups = f"{STORE}/{ON_FILE}.qcow2", "/root/datastore-backups"
     lab.run(f"mkdir -p {backups} && twinsite backup {ON_FILE} --to {backups}")
@@ -98,6 +110,27 @@ def backup(lab: Lab) -> None:
         require("twinsite-image" not in lab.output("ls /var/tmp /dev/mapper", node), f"an export remains on {node.name}")
 
 
+def hung_mount(lab: Lab) -> None:
+    """Only the guest's host loses the server. A monitor or stop that timed out would be in the CIB, or fence the host."""
+    victim, resource = lab.node("rz1-b"), f"vm_{ON_FILE}"
+    migrate(lab, ON_FILE, victim)
+    boots = lab.hosts.boot_ids()
+    lab.run(f"ip neighbor replace {ADDRESS} dev storage0 lladdr 02:00:00:00:00:01", victim)
+    try:
+        wait_for("the finding", lambda: "datastore-unavailable" in lab.findings(), 60)
+        wait_for("the guest to restart elsewhere", lambda: lab.hosts.location(resource) is not victim, 180)
+        Counter(lab, ON_FILE).wait_for_writes()
+        timeouts = lab.hosts.status().findall(f"./failures/failure[@node='{victim.name}'][@status='Timed Out']")
+        require(not timeouts, f"actions timed out: {[each.get('op_key') for each in timeouts]}")
+        require(lab.hosts.boot_ids() == boots, "a node was fenced")
+    finally:
+        lab.run(f"ip neighbor flush to {ADDRESS} nud all", victim)
+    wait_for("the finding to clear", lambda: "datastore-unavailable" not in lab.findings(), 60)
+    lab.output(f"crm_resource --cleanup --resource {resource}")
+    lab.hosts.settle()
+    Counter(lab, ON_FILE).verify()
+
+
 def move(lab: Lab) -> None:
     run_once(lab, "db", documented(PAGE, "twinsite vm add"))
     once("datastore-onvolume", lambda: Counter(lab, ON_VOLUME).create(f"rz2/{ON_VOLUME}"))
@@ -109,8 +142,7 @@ def fail_host(lab: Lab, name: str, title: str) -> None:
     victim = lab.node(name)
     guests = [Counter(lab, ON_FILE), Counter(lab, ON_VOLUME)]
     for vm in (ON_FILE, ON_VOLUME, GUEST):
-        if lab.hosts.location(f"vm_{vm}") is not victim:
-            lab.run(f"twinsite vm migrate {vm} --to {name} --yes")
+        migrate(lab, vm, victim)
     restarted: dict[str, float] = {}
 
     def cut_power() -> None:
@@ -171,4 +203,4 @@ def stop(lab: Lab) -> None:
         require("spare" not in lab.output("cat /proc/mounts", node), f"a mount remains on {node.name}")
 
 
-STEPS = (create, pause, disks, backup, move, compute_host, storage_host, full, stop)
+STEPS = (create, pause, disks, reports, backup, hung_mount, move, compute_host, storage_host, full, stop)

@@ -23,7 +23,7 @@ CIB = """<cib validate-with="pacemaker-3.7" epoch="1" num_updates="0" admin_epoc
     <nodes><node id="1" uname="solo"/></nodes><resources><primitive id="vm_a" class="ocf" provider="twinsite" type="vm"/>
     </resources><constraints/></configuration><status>
     <node_state id="1" uname="solo" in_ccm="true" crmd="online" join="member" expected="member"/>
-    <node_state id="2" uname="other" in_ccm="false"/></status></cib>"""
+    <node_state id="2" uname="other" in_ccm="false" expected="member"/></status></cib>"""
 
 
 def sh(line, check=True):
@@ -120,10 +120,14 @@ class Datastores(unittest.TestCase):
         guest.stdin.write("write -P 1 0 4k\n")
         return "wrote" in guest.stdout.readline() and "ops" in guest.stdout.readline()
 
-    def isolated_guest(self):
+    def isolated_guest(self, after_move=False):
         sh(f"{OTHER} mount --mkdir -t nfs4 -o vers=4.2,timeo=10 192.0.2.111:/ /mnt/other")
         self.addCleanup(sh, "umount -cil /mnt/other", check=False)
         guest = self.guest("/mnt/other")
+        if after_move:
+            withdraw("one")
+            serve("one")
+            self.assertTrue(self.writes(guest))
         self.assertFalse(can_write(f"{ONE}/a.qcow2"))
         sh("ip -n other neighbor replace 192.0.2.111 dev storage lladdr 02:00:00:00:00:01")
         self.addCleanup(self.reconnect_other)
@@ -148,6 +152,14 @@ class Datastores(unittest.TestCase):
         self.reconnect_other()
         self.assertFalse(self.writes(guest))
         sh(f"qemu-io -n -c 'read -P 7 0 4k' {ONE}/a.qcow2")
+
+    def test_a_host_that_is_fenced_just_after_a_move_loses_its_lock(self):
+        self.isolated_guest(after_move=True)
+        self.assertFalse(eventually(lambda: can_write(f"{ONE}/a.qcow2"), 10))
+        cib = Path(os.environ["CIB_file"])
+        self.addCleanup(cib.write_text, CIB)
+        cib.write_text(CIB.replace('"false" expected="member"', '"false" expected="down"'))
+        self.assertTrue(eventually(lambda: can_write(f"{ONE}/a.qcow2"), 5))
 
     def test_a_forced_unmount_cancels_the_writes_of_a_killed_guest(self):
         guest = self.isolated_guest()
@@ -212,6 +224,8 @@ class Datastores(unittest.TestCase):
         agent("nfs-mount", "stop", "one")
         Path("/run/twinsite-nfs/one/nfsd/threads").write_text("0\n")
         self.assertIn("no threads", agent("nfs-server", "monitor", "one", status=1))
+        Path("/mnt/one/version").write_text("2\n")
+        self.assertIn("format version 2", agent("nfs-server", "start", "one", status=1))
         withdraw("one")
         self.assertIn("no file system", agent("nfs-server", "start", "one", status=1, device=""))
         sh("wipefs -a /dev/drbd0")
