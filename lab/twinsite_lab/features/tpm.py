@@ -43,7 +43,15 @@ def increment(lab: Lab) -> tuple[int, int]:
     return written
 
 
+def hide_smm_firmware(lab: Lab) -> None:
+    """OVMF with SMM needs whole MiB of memory, but lab/node/virt-install adds 8 KiB. An empty descriptor masks Debian's."""
+    for node in lab.layout.nodes.values():
+        lab.output("cd /usr/share/qemu/firmware && mkdir -p /etc/qemu/firmware && "
+                   "grep -l requires-smm *.json | (cd /etc/qemu/firmware && xargs touch) && sync", node)
+
+
 def create(lab: Lab) -> None:
+    hide_smm_firmware(lab)
     run(SOURCE / "guest/efi/build", STATE / "efi")
     lab.output("qemu-img convert fat:12:/lab/state/efi /root/efi.raw")
     once("tpm-add", lambda: lab.run("twinsite vm add efi --site rz2 --memory 128M --cpus 1 --disk-size 32M --bridge none "
