@@ -184,8 +184,9 @@ def storage_host(lab: Lab) -> None:
 def full(lab: Lab) -> None:
     with lab.uninterrupted():
         host = lab.host()
-        lab.in_guest("setsid -f sh -c 'sleep 8; head -c 64M /dev/urandom >/var/tmp/data; sync' >/dev/null 2>&1")
-        lab.run(f"fallocate -l 100G {STORE}/filler", status=1)
+        free_mib = int(lab.output(f"df --block-size=1M --output=avail {STORE}").split()[-1])
+        lab.run(f"fallocate -l {free_mib - 16}M {STORE}/filler")
+        lab.in_guest("setsid -f sh -c 'sleep 8; yes | head -c 64M >/var/tmp/data; sync' >/dev/null 2>&1")
         wait_for("the guest to be paused", lambda: lab.output(f"virsh domstate {GUEST}", host) == "paused", 120)
         wait_for("the finding", lambda: "datastore-full" in lab.findings(), 60)
         size = int(lab.output("jq .luns.store.size_mib /etc/twinsite/topology.json"))
