@@ -50,7 +50,7 @@ add_test(NAME cluster.life_cycle COMMAND ${PROJECT_SOURCE_DIR}/lab/lab life-cycl
 add_test(NAME cluster.console COMMAND ${PROJECT_SOURCE_DIR}/lab/web-console up --build ${PROJECT_BINARY_DIR}
                                       node ${CMAKE_CURRENT_SOURCE_DIR}/console/lab.js)
 set_tests_properties(cluster.quick_start cluster.life_cycle cluster.console PROPERTIES LABELS scenarios TIMEOUT 5400 RUN_SERIAL TRUE)
-foreach(part multipath datastore tpm reservations)
+foreach(part multipath datastore images tpm reservations)
   add_test(NAME cluster.${part} COMMAND ${PROJECT_SOURCE_DIR}/lab/lab features --part ${part} --build ${PROJECT_BINARY_DIR})
   set_tests_properties(cluster.${part} PROPERTIES LABELS scenarios TIMEOUT 3600 RUN_SERIAL TRUE)
 endforeach()

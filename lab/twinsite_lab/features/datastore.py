@@ -1,4 +1,4 @@
-"""Two datastores with the Debian guest and a small one, through the commands and failures of docs/admin/datastores.md."""
+"""Two datastores with the Debian guest and a small one, through the moves and failures of docs/admin/datastores.md."""
 
 import contextlib
 import time
@@ -10,7 +10,6 @@ from .lab import GUEST, RECOVERY, VM, Lab, documented, once, require, wait_for
 
 PAGE = "datastores.md"
 STORE = "/srv/twinsite/store"
-ADDRESS = "10.77.2.111"
 ON_FILE, ON_VOLUME = "onfile", "onvolume"
 GRACE_PERIOD = 30  # seconds
 # Holds a lock as qemu does, so that losing it is a write error.
@@ -76,59 +75,11 @@ def pause(lab: Lab) -> None:
             move_to(lab, site)
 
 
-def disks(lab: Lab) -> None:
-    guest = Counter(lab, ON_FILE)
-    once("datastore-onfile", lambda: guest.create("spare"))
-    guest.wait_for_writes()
-    for destination in ("rz1", "store"):
-        lab.run(f"twinsite move disk {ON_FILE} --to {destination} --yes")
-    guest.verify()
-    other = lab.node("rz2-b")
-    require("lock" in lab.run(f"qemu-io -c 'write 0 512' {STORE}/{ON_FILE}.qcow2", other, status=1), "no lock was reported")
-    lab.run(f"twinsite volume grow store/{ON_FILE}.qcow2 --size 24M --yes")
-
-
-def reports(lab: Lab) -> None:
-    require("% used" in lab.run("twinsite status || true"), "the status lacks the usage")
-    require("store" in lab.run("twinsite whatif --live --fail node:rz1-a"), "the prediction lacks the datastore")
-    errors = [each for each in lab.query("check --live")["findings"] if each["severity"] == "error"]
-    require(not errors, f"the check found errors: {errors}")
-
-
-def backup(lab: Lab) -> None:
-    image, backups = f"{STORE}/{ON_FILE}.qcow2", "/root/datastore-backups"
-    lab.run(f"mkdir -p {backups} && twinsite backup {ON_FILE} --to {backups}")
-    lab.run(f"twinsite restore {ON_FILE} --from {backups} --to spare/old.qcow2 --yes")
-    lab.run(f"twinsite vm stop {ON_FILE} --force --yes && cp {image} /root/expected.qcow2")
-    lab.run(f"twinsite backup {ON_FILE} --to {backups} && twinsite snapshot create {ON_FILE} before")
-    compare = f"qemu-img compare {image} /root/expected.qcow2"
-    lab.run(f"qemu-io -c 'write 0 8M' {image} && twinsite snapshot rollback {ON_FILE} before --yes && {compare}")
-    lab.run(f"rm {image} && twinsite restore {ON_FILE} --from {backups} --yes && {compare}")
-    lab.run(f"twinsite snapshot remove {ON_FILE} before --yes && twinsite vm start {ON_FILE} --yes")
-    Counter(lab, ON_FILE).verify()
-    for node in lab.layout.nodes.values():
-        require("twinsite-image" not in lab.output("ls /var/tmp /dev/mapper", node), f"an export remains on {node.name}")
-
-
-def hung_mount(lab: Lab) -> None:
-    """Only the guest's host loses the server. A monitor or stop that timed out would be in the CIB, or fence the host."""
-    victim, resource = lab.node("rz1-b"), f"vm_{ON_FILE}"
-    migrate(lab, ON_FILE, victim)
-    boots = lab.hosts.boot_ids()
-    lab.run(f"ip neighbor replace {ADDRESS} dev storage0 lladdr 02:00:00:00:00:01", victim)
-    try:
-        wait_for("the finding", lambda: "datastore-unavailable" in lab.findings(), 60)
-        wait_for("the guest to restart elsewhere", lambda: lab.hosts.location(resource) is not victim, 180)
-        Counter(lab, ON_FILE).wait_for_writes()
-        timeouts = lab.hosts.status().findall(f"./failures/failure[@node='{victim.name}'][@status='Timed Out']")
-        require(not timeouts, f"actions timed out: {[each.get('op_key') for each in timeouts]}")
-        require(lab.hosts.boot_ids() == boots, "a node was fenced")
-    finally:
-        lab.run(f"ip neighbor flush to {ADDRESS} nud all", victim)
-    wait_for("the finding to clear", lambda: "datastore-unavailable" not in lab.findings(), 60)
-    lab.output(f"crm_resource --cleanup --resource {resource}")
-    lab.hosts.settle()
-    Counter(lab, ON_FILE).verify()
+def guest(lab: Lab) -> None:
+    counter = Counter(lab, ON_FILE)
+    once("datastore-onfile", lambda: counter.create("store"))
+    lab.run(f"twinsite vm start {ON_FILE} --yes")
+    counter.wait_for_writes()
 
 
 def move(lab: Lab) -> None:
@@ -146,15 +97,15 @@ def fail_host(lab: Lab, name: str, title: str) -> None:
     restarted: dict[str, float] = {}
 
     def cut_power() -> None:
-        boots = [guest.boots() for guest in guests]
+        boots = [each.boots() for each in guests]
         lab.power_off(victim)
         began = time.monotonic()
         lab.client.reconnect()
 
         def have_restarted() -> bool:
-            for guest, before in zip(guests, boots):
-                if guest.boots() > before:
-                    restarted.setdefault(guest.name, time.monotonic() - began)
+            for each, before in zip(guests, boots):
+                if each.boots() > before:
+                    restarted.setdefault(each.name, time.monotonic() - began)
             return len(restarted) == len(guests)
 
         wait_for("the small guests to restart", have_restarted, RECOVERY, interval=0.2)
@@ -199,9 +150,6 @@ def stop(lab: Lab) -> None:
     for vm in (ON_FILE, ON_VOLUME):
         lab.run(f"twinsite vm stop {vm} --force --yes")
     run_once(lab, "remove-db", f"twinsite vm remove {GUEST} --confirm {GUEST} --yes")
-    run_once(lab, "remove", "twinsite lun remove spare --confirm spare --delete-data --yes")
-    for node in lab.layout.nodes.values():
-        require("spare" not in lab.output("cat /proc/mounts", node), f"a mount remains on {node.name}")
 
 
-STEPS = (create, pause, disks, reports, backup, hung_mount, move, compute_host, storage_host, full, stop)
+STEPS = (create, pause, guest, move, compute_host, storage_host, full, stop)
