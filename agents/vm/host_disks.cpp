@@ -157,6 +157,24 @@ Status attach_volumes(const Context& context, const Definition& definition,
         });
 }
 
+void restore_paths(const Context& context, const Definition& definition, const Deadline& deadline) {
+    std::set<std::string> targets;
+    for (const std::string& path : host_disk_paths(definition)) {
+        const auto volume = multipath_volume(context, path);
+        if (!volume || !targets.insert(volume->iqn).second) {
+            continue;
+        }
+        const Status done =
+            multipath::registered_target(*context.multipath, volume->iqn)
+                .and_then([&](const multipath::Target& target) {
+                    return multipath::maintain(*context.multipath, target, deadline);
+                });
+        if (!done) {
+            log::info("cannot restore the paths: {}", done.error().message);
+        }
+    }
+}
+
 Result<multipath::Attachments>
 attached_volumes(const Context& context, const DomainIdentity& identity, const Deadline& deadline) {
     if (context.multipath == nullptr || TRY(multipath::attachments(*context.multipath)).empty()) {

@@ -35,6 +35,9 @@ hosts_with_failing_disks(const Context& context, const Definition& definition,
 [[nodiscard]] Status attach_volumes(const Context& context, const Definition& definition,
                                     const Deadline& deadline);
 
+/// Logs in to portals that were down, without waiting for the initiator's next monitor.
+void restore_paths(const Context& context, const Definition& definition, const Deadline& deadline);
+
 /// Those that the running guest uses.
 [[nodiscard]] Result<multipath::Attachments>
 attached_volumes(const Context& context, const DomainIdentity& identity, const Deadline& deadline);

@@ -157,6 +157,23 @@ void end_block_copy(const Context& context, const DomainIdentity& identity) {
                 ended ? "cancelled" : ended.error().message);
 }
 
+/// A guest follows its LUN immediately, when the host's kernel may not have reconnected yet.
+Status await_source_disks(const Context& context, const Definition& definition) {
+    const Deadline& deadline = context.request.deadline;
+    if (host_disk_paths(definition).empty()) {
+        return probe_disks(context, definition, deadline, look_timeout);
+    }
+    const Deadline patience = deadline.within(
+        context.clock, std::min(longest_lun_move, deadline.left(context.clock) / 2));
+    Status answered;
+    poll_until(context.clock, patience, poll_interval, [&] {
+        restore_paths(context, definition, patience);
+        answered = probe_disks(context, definition, deadline, look_timeout);
+        return answered.has_value();
+    });
+    return answered;
+}
+
 /// Why the guest cannot leave this host. One that an I/O error has paused is resumed first, and
 /// SEEN is then what it has become.
 std::optional<ocf::Outcome> refuse_departure(const Context& context, const Definition& definition,
@@ -190,9 +207,7 @@ std::optional<ocf::Outcome> refuse_departure(const Context& context, const Defin
     }
     // qemu would wait for its disks until the timeout.
     if (context.loss.read()) {
-        if (auto answered =
-                probe_disks(context, definition, context.request.deadline, look_timeout);
-            !answered) {
+        if (auto answered = await_source_disks(context, definition); !answered) {
             return ocf::Outcome::of(
                 ocf::ExitCode::error,
                 fmt::format("not migrated: storage is unreachable from this host: {}",

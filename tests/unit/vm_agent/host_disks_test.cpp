@@ -172,6 +172,23 @@ TEST_F(HostDisks, a_destination_joins_only_when_the_source_has_admitted_it) {
               grant::Standing::revoked);
 }
 
+TEST_F(HostDisks, a_guest_follows_its_lun_to_a_node_that_was_down_at_its_start) {
+    here.reachable = {"1"};
+    expect("start");
+    host.disks_answer = false;
+    expect("monitor");
+    give(Milliseconds(300000));
+    expect("migrate_to", ExitCode::error, "storage is unreachable from this host");
+    EXPECT_LT(took, Milliseconds(45000));
+    clock.on_pause = [this, back = clock.now() + Milliseconds(10000)] {
+        if (clock.now() >= back) {
+            here.reachable.insert("2");
+        }
+        host.disks_answer = here.has_session("2");
+    };
+    expect("migrate_to");
+}
+
 TEST_F(HostDisks, a_superseded_guest_fails_cannot_migrate_and_loses_its_queue) {
     expect("start");
     here.queued_write = true;
