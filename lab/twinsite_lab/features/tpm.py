@@ -35,11 +35,11 @@ def expect(lab: Lab, values: tuple[int, int], vm: str = "efi") -> None:
     require(counters(lab, vm) == values, f"{vm} should have {values}")
 
 
-def increment(lab: Lab) -> tuple[int, int]:
-    uefi, tpm = counters(lab)
+def increment(lab: Lab, vm: str = "efi") -> tuple[int, int]:
+    uefi, tpm = counters(lab, vm)
     written = uefi + 1, tpm + 1
-    if written not in send(lab, "+"):
-        expect(lab, written)
+    if written not in send(lab, "+", vm):
+        expect(lab, written, vm)
     return written
 
 
@@ -127,6 +127,7 @@ def clone(lab: Lab) -> None:
     lab.run("twinsite volume add rz1/efi2 --size 48M --yes")
     once("tpm-clone", lambda: lab.run("twinsite clone efi efi2 --to rz1/efi2 --yes"))
     expect(lab, (uefi, 0), "efi2")
+    increment(lab, "efi2")  # a missing TPM also reads as 0
     lab.run("twinsite vm stop efi2 --yes")
     expect(lab, (uefi, tpm))
 
