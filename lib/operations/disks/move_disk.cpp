@@ -181,13 +181,18 @@ private:
                    .run = [self = shared_from_this(), device = disk->device, to, bytes] {
                        return self->move(device, to, bytes);
                    }});
-        add_firmware_steps(steps, TRY(firmware_destination(*disk)));
+        const std::string firmware_to = TRY(firmware_destination(*disk));
+        add_firmware_steps(steps, firmware_to);
         // Between the moves of a VM's disks to the other site this fails, and says what remains.
         steps.add(
             {.name = "update the constraints of " + name_, .run = [self = shared_from_this()] {
                  return apply_topology(self->env_, self->topology_, change_options(self->env_));
              }});
-        steps.summary = fmt::format("The old data remains on {} until you remove it.", disk->place);
+        const std::string old_firmware =
+            firmware_to.empty() ? ""
+                                : " and " + site::domain_disks(topology_, domain_).back().place;
+        steps.summary = fmt::format("The old data remains on {}{} until you remove it.",
+                                    disk->place, old_firmware);
         return steps;
     }
 

@@ -214,6 +214,8 @@ TEST(FirmwareVolumes, it_follows_the_disk_to_the_other_site) {
     ASSERT_FALSE(hosts.execute(make_operation("deploy", DeployRequest())).error);
     hosts.cluster.state.resources["mirror_blue"].running = {{"h1", true}, {"h2", false}};
     hosts.start_uefi_guest();
+    EXPECT_THAT(plan(hosts.env, MoveDiskRequest{"web", "blue"}).value().summary,
+                HasSubstr("remains on red/v0 and red/v1"));
     const Outcome moved = hosts.execute(make_operation("move", MoveDiskRequest{"web", "blue"}));
     EXPECT_EQ(moved.error.value_or(Error()).message, "");
     EXPECT_EQ(hosts.written_to, "blue/web-firmware");
