@@ -1,5 +1,6 @@
 """A LUN with fixed portals on two fabrics, through moves and failures (docs/admin/multipath.md)."""
 
+import json
 import time
 from collections.abc import Callable
 
@@ -7,11 +8,13 @@ from .. import addresses, network, power, remote
 from ..layout import FABRICS, STATE, Node
 from . import multipath_lun as lun
 from .counter import Counter
+from .fio import Fio
 from .lab import RECOVERY, Lab, once, require, wait_for
 from .multipath_lun import GUEST, HOME, HOST, LUN, STORAGE_NODES
 
 MIB = 1024 * 1024
 PARTITION = 20  # seconds
+OUTAGE = 30  # seconds; longer than it takes to detect and fail a path
 SYNCED_WRITES = 50
 DISCONNECT = ("systemctl stop 'twinsite-login-*'; multipathd disablequeueing maps; multipath -F; iscsiadm -m session --logout; "
               "iscsiadm -m node -o delete")
@@ -256,6 +259,27 @@ def unexport(lab: Lab) -> None:
     remote.call(server, DISCONNECT, check=False)
 
 
+def floating_client(lab: Lab) -> None:
+    """A client's multipathd must also wait for a LUN with a floating address."""
+    server, access = lab.server(), f"{HOME}/{GUEST} --initiator {lun.exported()['initiator']} --yes"
+    run_once(lab, "floating", f"twinsite volume add {HOME}/{GUEST} --size 64M --yes")
+    settings = json.loads(lab.output(f"twinsite volume export {access} --json"))["export"]
+    device = f"/dev/disk/by-id/dm-uuid-mpath-{settings['wwid']}"
+    lab.run(f"rm -f /etc/multipath/conf.d/twinsite-* && multipath -a {settings['wwid']} && multipathd reconfigure", server)
+    lab.hosts.settle()
+    lun.run_with_password(lab, "CHAP_PASSWORD", settings["settings"], export=settings)
+    wait_for("the multipath device", lambda: lab.output(f"realpath -e {device}", server), 60, interval=1)
+    with Fio(server, device) as fio:
+        fio.wait_for_writes()
+        network.set_node_link(server, False, ["storage"])
+        time.sleep(OUTAGE)
+        network.set_node_link(server, True, ["storage"])
+        fio.wait_for_writes()
+    require(fio.longest > OUTAGE - 5, "the outage did not affect fio")
+    remote.call(server, DISCONNECT, check=False)
+    lab.run(f"twinsite volume unexport {access}")
+
+
 def stop(lab: Lab) -> None:
     lab.run(f"twinsite vm stop {GUEST} --force --yes --wait 120")
     for node in lab.layout.nodes.values():
@@ -263,4 +287,4 @@ def stop(lab: Lab) -> None:
 
 
 STEPS = (preflight, create, export, flushes, guest, moves, fabrics, late_writes, power_cut, partition, lost_paths, killed_guest,
-         grow, backup, move_disk, conformance, unexport, stop)
+         grow, backup, move_disk, conformance, unexport, floating_client, stop)

@@ -26,9 +26,9 @@ def exported() -> Any:
     return json.loads(EXPORT.read_text())["export"]
 
 
-def run_with_password(lab: Lab, variable: str, script: str, timeout: float = 120) -> None:
+def run_with_password(lab: Lab, variable: str, script: str, timeout: float = 120, export: Any = None) -> None:
     """Runs SCRIPT on the server, with the export's CHAP password in VARIABLE."""
-    password = shlex.quote(lab.output(f"cat {exported()['chap_secret_file']}"))
+    password = shlex.quote(lab.output(f"cat {(export or exported())['chap_secret_file']}"))
     done = remote.call(lab.server(), "sh -s 2>&1", input=f"export {variable}={password}\n{script}\n", timeout=timeout,
                        check=False)
     print(f"\nserver# {script}\n{done.stdout}", flush=True)

@@ -26,8 +26,8 @@ class Counter(unittest.TestCase):
 
 class Selection(unittest.TestCase):
     def test_steps_run_in_the_given_order(self):
-        names = [name for name, _ in scenario.select("multipath:guest,create,unexport+")]
-        self.assertEqual(names, ["multipath:guest", "multipath:create", "multipath:unexport", "multipath:stop"])
+        names = [name for name, _ in scenario.select("multipath:guest,create,floating_client+")]
+        self.assertEqual(names, ["multipath:guest", "multipath:create", "multipath:floating_client", "multipath:stop"])
 
     def test_unknown_names_are_refused(self):
         for selection in ("multipat", "multipath:mvoes"):
