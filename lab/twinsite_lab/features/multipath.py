@@ -141,7 +141,7 @@ def late_writes(lab: Lab) -> None:
     def connected() -> bool:
         return lab.output("multipathd show paths raw format %T", lab.server()).split().count("ready") == 2
 
-    for fabric, seconds in zip(FABRICS, (4.3, 13.5)):
+    for fabric, seconds in zip(FABRICS, (4.5, 14)):
         wait_for("the server's active paths", connected, 60)
         lab.run(f"/lab/source/late-writes {lun.exported()['device']} {fabric}0 {seconds}", lab.server())
     wait_for("the server's active paths", connected, 60)

@@ -66,6 +66,8 @@ def preempt(lab: Lab) -> None:
         password = shlex.quote(lab.output(f"cat {export['chap_secret_file']}"))
         remote.call(lab.server(), "sh -s", input=f"export CHAP_PASSWORD={password}\n{export['settings']}\n", timeout=120)
     scsi(lab, "db1", "sg_persist -n --out --register-ignore --param-sark=1")
+    scsi(lab, "db1", "sg_persist -n --out --clear --param-rk=1")  # an earlier run's session may hold the reservation
+    scsi(lab, "db1", "sg_persist -n --out --register-ignore --param-sark=1")
     scsi(lab, "db1", "sg_persist -n --out --reserve --param-rk=1 --prout-type=5")
     scsi(lab, "db2", "sg_persist -n --out --register-ignore --param-sark=2")
     write(lab, "db2")
