@@ -24,6 +24,11 @@ constexpr std::int64_t copy_window = std::int64_t{32} << 20;
 constexpr std::int64_t largest_trim_lag = std::int64_t{1} << 30;
 constexpr std::int64_t trim_headroom = 4 * largest_trim_lag;
 constexpr int most_failed_trims = 5;
+/// Without synchronous writes, a busy guest keeps the job from ever becoming ready.
+constexpr int most_polls_near_end = 10;
+constexpr std::int64_t most_copy_passes = 5;
+constexpr std::int64_t smallest_copy_pass = std::int64_t{1} << 30;
+constexpr std::chrono::seconds paused_copy_timeout{30};
 
 /// Of "Capacity: 1048576" or "cur=4096", as virsh prints them; 0 if there is none.
 std::int64_t virsh_number(std::string_view text, std::string_view name) {
@@ -48,6 +53,11 @@ bool is_raw_remote_disk(const site::Xml& disk, const site::Lun& lun) {
     const site::Xml* driver = disk.child("driver");
     return (lun.multipath() ? writes_bypass_host_cache(disk) : disk.get("type") == "network") &&
            (driver == nullptr || !driver->has("type") || driver->get("type") == "raw");
+}
+
+bool passes_discards(const site::Xml* disk) {
+    const site::Xml* driver = disk == nullptr ? nullptr : disk->child("driver");
+    return driver != nullptr && driver->get("discard") == "unmap";
 }
 
 } // namespace
@@ -148,7 +158,7 @@ Status BlockCopy::follow(Session& host, std::int64_t copied) {
     return {};
 }
 
-/// From the start of the disk. It is BYTES_ only when the job is ready.
+/// From the start of the disk. It is BYTES_ only when the guest can be paused for the switch.
 Result<std::int64_t> BlockCopy::copied_bytes(Session& host) {
     const auto copy = TRY(copy_job_of(host, domain_, from_.device));
     if (!copy) {
@@ -156,21 +166,53 @@ Result<std::int64_t> BlockCopy::copied_bytes(Session& host) {
             ErrorKind::conflict,
             "the copy has ended: the guest is migrated or was restarted, or the new volume failed");
     }
-    if (copy->get("ready") == "yes") {
+    lagging_ = copy->get("ready") != "yes";
+    if (!lagging_) {
         return bytes_;
     }
     const std::string job = TRY(host.run(virsh("blockjob", domain_, {from_.device, "--raw"})));
     job_bytes_ = virsh_number(job, "cur"); // includes the guest's writes
     const std::int64_t remaining = std::max<std::int64_t>(0, virsh_number(job, "end") - job_bytes_);
+    if (!synchronous_ && job_bytes_ > 0 && remaining <= copy_window) {
+        if (++polls_near_end_ > most_polls_near_end) {
+            return bytes_;
+        }
+    } else if (!synchronous_ &&
+               job_bytes_ / most_copy_passes > std::max(bytes_, smallest_copy_pass)) {
+        return fail(ErrorKind::timeout,
+                    "the guest writes faster than its disk is copied: retry when it is less busy");
+    }
     return std::max<std::int64_t>(0, std::min(job_bytes_, bytes_ - remaining) - copy_window);
 }
 
+/// With synchronous writes the copy catches up with any guest. But if the disk passes discards,
+/// QEMU zeroes the destination first, and can lose a synchronous write that is in flight when the
+/// zeroing ends: it overwrites it with data that it has read earlier.
+Status BlockCopy::start(Session& host, const site::Xml& disk) {
+    site::Xml live = TRY(live_domain(host, domain_));
+    synchronous_ =
+        !passes_discards(&disk) && !passes_discards(site::disk_called(live, from_.device));
+    Session::Words options{from_.device, "--xml", "/dev/fd/0", "--reuse-external",
+                           "--transient-job"};
+    if (synchronous_) {
+        options.emplace_back("--synchronous-writes");
+    }
+    return host.execute(virsh("blockcopy", domain_, options), site::to_text(disk));
+}
+
+Status BlockCopy::catch_up(Session& host) {
+    for (const Deadline deadline = env_.deadline(paused_copy_timeout); lagging_;) {
+        if (deadline.passed(env_.clock)) {
+            return fail(ErrorKind::timeout, "the copy did not finish while the guest was paused");
+        }
+        env_.clock.pause(Milliseconds(100));
+        TRY(copied_bytes(host).map([](std::int64_t) {}));
+    }
+    return {};
+}
+
 Status BlockCopy::run(Session& host, const site::Xml& disk, Session& guard) {
-    // With synchronous writes the copy catches up with any guest.
-    TRY(host.execute(virsh("blockcopy", domain_,
-                           {from_.device, "--xml", "/dev/fd/0", "--reuse-external",
-                            "--transient-job", "--synchronous-writes"}),
-                     site::to_text(disk)));
+    TRY(start(host, disk));
     for (Deadline deadline = env_.deadline(longest_copy_stall); !deadline.passed(env_.clock);) {
         const auto [trimmed_before, job_before] = std::pair(trimmed_, job_bytes_);
         const std::int64_t copied = TRY(copied_bytes(host));

@@ -24,8 +24,11 @@ public:
     Status prepare();
     /// Copies to DISK until the guest can be switched to it. Keeps GUARD alive.
     Status run(Session& host, const site::Xml& disk, Session& guard);
+    /// Once the guest is paused, waits for what run() has left to copy.
+    Status catch_up(Session& host);
 
 private:
+    Status start(Session& host, const site::Xml& disk);
     Result<std::int64_t> copied_bytes(Session& host);
     Status follow(Session& host, std::int64_t copied);
     Status open_devices();
@@ -44,6 +47,9 @@ private:
     std::int64_t job_bytes_ = 0;
     bool in_doubt_ = false; ///< the block at TRIMMED_ may have lost a write
     int recopied_ = 0;
+    bool synchronous_ = false;
+    bool lagging_ = false; ///< the job exists, and is not ready
+    int polls_near_end_ = 0;
     bool throttled_ = false;
     std::string last_error_;
 };

@@ -351,7 +351,7 @@ private:
             standby.emplace(*std::move(second));
         }
         Switchover switchover(env_, topology_, host, domain_, plan);
-        TRY(switchover.begin(disk));
+        TRY(switchover.begin(disk, copy));
         const std::string outcome = TRY(switchover.end());
         TRY(read_files());
         if (!site::choose_disk(topology_, domain_, plan.to)) {

@@ -1,5 +1,6 @@
 #include "lib/operations/disks/switchover.hpp"
 
+#include "lib/operations/disks/block_copy.hpp"
 #include "lib/operations/disks/datastore_images.hpp"
 
 #include <twinsite/base/file.hpp>
@@ -194,7 +195,7 @@ Status Switchover::enter(Phase phase) {
                                   lacking.front()));
 }
 
-Status Switchover::begin(const site::Xml& disk) {
+Status Switchover::begin(const site::Xml& disk, BlockCopy& copy) {
     env_.reporter.activity(move_.host, "keep Pacemaker away from " + move_.vm);
     if (!TRY(guest_is(session_, domain_, "running"))) {
         return fail(ErrorKind::conflict, move_.vm + " was paused or stopped in the meantime");
@@ -207,6 +208,7 @@ Status Switchover::begin(const site::Xml& disk) {
     if (move_.device == firmware_state::device) {
         return pivot_firmware_volume(session_, domain_, disk);
     }
+    TRY(copy.catch_up(session_));
     return session_.execute(virsh("blockjob", domain_, {move_.device, "--pivot"}));
 }
 

@@ -7,6 +7,8 @@
 
 namespace twinsite::operations {
 
+class BlockCopy;
+
 /// Then a command that copies a disk counts as dead, and another may take over.
 inline constexpr std::chrono::minutes longest_silence_in_move{3};
 /// Of the command's own node, which is known to reach all others, over the one that stands by.
@@ -34,9 +36,9 @@ public:
         , domain_(domain)
         , move_(std::move(move)) {}
 
-    /// The copy has caught up: the guest is paused, and gets the new disk.
+    /// Pauses the guest, lets COPY catch up, and gives the guest the new disk.
     /// DISK: its <disk>.
-    Status begin(const site::Xml& disk);
+    Status begin(const site::Xml& disk, BlockCopy& copy);
     /// Returns a sentence: which disk counts. Afterwards the VM has no mark, unless it is an error.
     Result<std::string> end();
 
