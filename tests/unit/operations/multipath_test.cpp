@@ -13,6 +13,8 @@
 
 #include <gmock/gmock.h>
 
+#include <algorithm>
+
 namespace twinsite::operations {
 namespace {
 
@@ -240,6 +242,61 @@ TEST(MultipathDisks, move_between_the_kinds) {
     EXPECT_THAT(read_file(hosts.on("h2", "/etc/web.xml")).value(), HasSubstr("dm-uuid-mpath-3"));
     ASSERT_EQ(hosts.attempt(MoveDiskRequest{"web", "red/v1"}), "");
     EXPECT_THAT(hosts.disk_events, ElementsAre("blockcopy", "resume", "release"));
+}
+
+/// A guest whose block copy reports PROGRESS, and becomes ready only with synchronous writes or
+/// some time after a pause.
+class BusyGuestHosts : public InitiatorHosts {
+public:
+    bool synchronous = false;
+    std::string progress = "cur=67108864 end=67174400";
+
+    explicit BusyGuestHosts(const char* discard) {
+        start_guest();
+        site::disk_called(*guest, "vda")->ensure("driver").set("discard", discard);
+        nodes.on_session = [this, open = nodes.on_session](const std::string& node) {
+            const auto inner = std::make_shared<Session>(open(node).value());
+            return Session::over(
+                node, [this, inner](const Words& request) { return relay(*inner, request); });
+        };
+    }
+
+private:
+    Result<Words> relay(Session& inner, const Words& request) {
+        const auto has = [&](const char* word) { return std::ranges::count(request, word) > 0; };
+        EXPECT_TRUE(ready_ || !has("--pivot"));
+        Words reply = TRY(inner.ask(request));
+        synchronous |= has("--synchronous-writes");
+        if (has("blockcopy") || has("--raw")) {
+            ready_ = synchronous || paused;
+            site::disk_called(*guest, "vda")->ensure("mirror").set("ready", ready_ ? "yes" : "no");
+        }
+        if (has("--raw")) {
+            std::ranges::replace_if(
+                reply, [](const std::string& word) { return word.starts_with("Capacity"); },
+                progress);
+        }
+        return reply;
+    }
+
+    bool ready_ = false;
+};
+
+TEST(BusyDiskMove, writes_synchronously_only_without_discards) {
+    for (const bool unmap : {false, true}) {
+        BusyGuestHosts hosts(unmap ? "unmap" : "ignore");
+        EXPECT_EQ(hosts.attempt(MoveDiskRequest{"web", "red/v1"}), "");
+        EXPECT_EQ(hosts.synchronous, !unmap);
+        EXPECT_FALSE(hosts.paused);
+    }
+}
+
+TEST(BusyDiskMove, is_aborted_if_the_copy_cannot_catch_up) {
+    BusyGuestHosts hosts("unmap");
+    hosts.progress = "cur=9000000000 end=9060000000";
+    const std::string error = hosts.attempt(MoveDiskRequest{"web", "red/v1"});
+    EXPECT_THAT(error, HasSubstr("writes faster"));
+    EXPECT_THAT(error, HasSubstr("stays on its old disk"));
 }
 
 TEST(MultipathDisks, grow_on_the_host_only_after_both_targets) {
