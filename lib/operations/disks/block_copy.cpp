@@ -167,14 +167,14 @@ Result<std::int64_t> BlockCopy::copied_bytes(Session& host) {
             "the copy has ended: the guest is migrated or was restarted, or the new volume failed");
     }
     lagging_ = copy->get("ready") != "yes";
-    if (!lagging_) {
+    if (!lagging_ && synchronous_) { // otherwise even a ready job can fall behind
         return bytes_;
     }
     const std::string job = TRY(host.run(virsh("blockjob", domain_, {from_.device, "--raw"})));
     job_bytes_ = virsh_number(job, "cur"); // includes the guest's writes
     const std::int64_t remaining = std::max<std::int64_t>(0, virsh_number(job, "end") - job_bytes_);
-    if (!synchronous_ && job_bytes_ > 0 && remaining <= copy_window) {
-        if (++polls_near_end_ > most_polls_near_end) {
+    if (!synchronous_ && remaining <= copy_window) {
+        if (!lagging_ || (job_bytes_ > 0 && ++polls_near_end_ > most_polls_near_end)) {
             return bytes_;
         }
     } else if (!synchronous_ &&
