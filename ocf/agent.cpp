@@ -52,13 +52,13 @@ void call_the_roll(const Request& request, const Outcome& outcome, const Clock& 
         !request.is_from_pacemaker()) {
         return;
     }
+    process::SystemCommandRunner runner;
+    const RollCall call{request.node(), "/run/twinsite/roll-call", runner, clock};
+    call.answer(request.resource());
     // Pacemaker's sockets cannot be reached from there.
     if (!value_in(request.environment, "OCF_RESKEY_network_namespace").empty()) {
         return;
     }
-    process::SystemCommandRunner runner;
-    const RollCall call{request.node(), "/run/twinsite/roll-call", runner, clock};
-    call.answer(request.resource());
     const auto has_time = [&] {
         return is_running(outcome.code) && request.deadline.left(clock) > timeout;
     };

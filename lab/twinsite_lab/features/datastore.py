@@ -67,6 +67,8 @@ def create(lab: Lab) -> None:
     run_once(lab, "spare", "twinsite lun add spare --datastore --home rz1 --size 64M --ip 10.77.2.112/24 --yes")
     for node in lab.layout.nodes.values():
         lab.output(f"mountpoint {STORE} && mountpoint /srv/twinsite/spare", node)
+    # Without this record, the other agents take the address for unmonitored and have the whole node reprobed.
+    lab.output("test -e /run/twinsite/roll-call/address_store.monitored", lab.hosts.location("address_store"))
 
 
 def pause(lab: Lab) -> None:
@@ -85,7 +87,7 @@ def guest(lab: Lab) -> None:
 def move(lab: Lab) -> None:
     run_once(lab, "db", documented(PAGE, "twinsite vm add"))
     once("datastore-onvolume", lambda: Counter(lab, ON_VOLUME).create(f"rz2/{ON_VOLUME}"))
-    with lab.committing() as measure:
+    with lab.committing() as measure, writing(lab):
         measure("datastore move", lambda: move_to(lab, "rz2"), False)
 
 
