@@ -286,7 +286,9 @@ Status write_image(Environment& env, const SourceImage& image, const NamedDisk& 
         env.reporter.progress(progress);
         return stalled.passed(env.clock);
     };
-    const auto output = process::run_watched(command, env.deadline(patience * 100), watch);
+    // A real process runs against the system's clock, whichever clock the environment has.
+    const auto output =
+        process::run_watched(command, Deadline::after(SystemClock(), patience * 100), watch);
     if (!output) {
         return stalled.passed(env.clock)
                    ? fail(ErrorKind::timeout, "qemu-img has stopped making progress")
