@@ -77,17 +77,19 @@ Result<std::optional<std::string>> hook_refusal(HookOperation operation, const D
                                                 const std::filesystem::path& directory) {
     const ArrivalTicket ticket(directory, domain, clock);
     const bool arrives = operation == HookOperation::migrate;
+    // libvirt's Xen driver passes no XML to "migrate", so its migrations have no ticket.
+    const bool may_arrive = arrives || domain.definition.type == "xen";
     const auto may_start = [&](const std::string& resource) {
         return StartPermit::is_held(resource, directory) ||
                is_xen_reboot(domain, resource, directory);
     };
     // The agent's usual requests are recognized without asking Pacemaker.
-    const bool requested =
-        arrives ? domain.in_migration : ticket.redeem() || may_start(domain.marked_for);
+    const bool requested = (!arrives && (ticket.redeem() || may_start(domain.marked_for))) ||
+                           (may_arrive && domain.in_migration);
     if (!requested) {
         const auto vm = TRY(ManagedVms(ManagedVms::Scope::guarded, runner, clock).find(domain));
-        if (vm && !(arrives ? migration_is_announced(vm->resource, runner, clock)
-                            : may_start(vm->resource))) {
+        if (vm && (arrives || !may_start(vm->resource)) &&
+            !(may_arrive && migration_is_announced(vm->resource, runner, clock))) {
             return refusal_text(operation, domain, vm->resource);
         }
     }

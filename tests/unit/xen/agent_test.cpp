@@ -203,6 +203,19 @@ TEST_F(XenAgent, the_hook_admits_a_reboot_without_a_query_only_until_the_stop) {
     EXPECT_FALSE(is_admitted_at_once());
 }
 
+TEST_F(XenAgent, the_hook_admits_the_agents_migration_without_a_ticket) {
+    auto domain = hypervisor::parse_live_domain(domain_xml).value();
+    domain.marked_for = "vm_rot";
+    domain.in_migration = true;
+    host.programs = [](const std::vector<std::string>& argv) {
+        ADD_FAILURE() << "ran " << argv.front();
+        return process::Output{1, "", ""};
+    };
+    const auto refusal = guard::hook_refusal(guard::HookOperation::prepare, domain, host, clock,
+                                             scratch.path() / "run");
+    EXPECT_TRUE(refusal && !*refusal);
+}
+
 TEST(XenListing, keeps_spaces_in_names_and_rejects_incomplete_output) {
     const std::string listing =
         std::string(xl_list_start) +
