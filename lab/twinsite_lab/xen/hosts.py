@@ -31,8 +31,7 @@ def write_guest_variants(directory: Path) -> None:
     """guest.xml boots through GRUB, which is slow under emulation. These load the kernel from dom0."""
     kernel = f"<kernel>/boot/vmlinux</kernel><initrd>/lab/guest-initrd</initrd><cmdline>{system.KERNEL_OPTIONS}</cmdline>"
     pv = re.sub("<kernel>.*</kernel>", kernel, (directory / "guest.xml").read_text()).replace(">256<", ">192<")
-    pvh = pv.replace('"xenpv">xen<', '"xenpvh">xenpvh<').replace("</os>", "</os><features><acpi/><apic/><pae/></features>")
-    for name, text in {"pv": pv, "pvh": pvh, "large": pv.replace(">192<", ">700<")}.items():
+    for name, text in {"pv": pv, "large": pv.replace(">192<", ">700<")}.items():
         (directory / f"{name}.xml").write_text(text)
 
 

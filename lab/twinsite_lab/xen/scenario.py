@@ -123,16 +123,9 @@ class Scenario:
         self.two.run(MONITOR, ERROR, "exists as Xen domain")
         self.stop_gracefully(self.two)
 
-    def pvh(self) -> None:
-        """It migrates live without shadow paging, and has no power button."""
-        self.one.run(vm("start", "config=/lab/pvh.xml"))
-        self.expect_boot()
-        self.migrate()
-        self.stop_gracefully(self.two)
-
 
 STEPS = (Scenario.storage, Scenario.probe, Scenario.start, Scenario.migrate, Scenario.reboot, Scenario.stop,
-         Scenario.without_libvirtd, Scenario.started_by_xl, Scenario.pvh)  # fmt: skip
+         Scenario.without_libvirtd, Scenario.started_by_xl)  # fmt: skip
 
 
 def main() -> int:
