@@ -13,4 +13,10 @@ namespace twinsite::process {
 Result<Output> run_watched(const Command& command, const Deadline& deadline,
                            const std::function<bool(std::string_view)>& watch);
 
+/// For callers whose deadlines may belong to another clock than the system's.
+inline Result<Output> run_watched(const Command& command, Milliseconds timeout,
+                                  const std::function<bool(std::string_view)>& watch) {
+    return run_watched(command, Deadline::after(SystemClock(), timeout), watch);
+}
+
 } // namespace twinsite::process

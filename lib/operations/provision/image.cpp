@@ -286,9 +286,7 @@ Status write_image(Environment& env, const SourceImage& image, const NamedDisk& 
         env.reporter.progress(progress);
         return stalled.passed(env.clock);
     };
-    // A real process runs against the system's clock, whichever clock the environment has.
-    const auto output =
-        process::run_watched(command, Deadline::after(SystemClock(), patience * 100), watch);
+    const auto output = process::run_watched(command, patience * 100, watch);
     if (!output) {
         return stalled.passed(env.clock)
                    ? fail(ErrorKind::timeout, "qemu-img has stopped making progress")
