@@ -244,20 +244,28 @@ Result<std::vector<AssignedAddress>> complete(const Settings& settings,
 Watchman::Watchman(const WatchPlan& plan, TimePoint now)
     : plan_(plan)
     , next_look_(now + heartbeat)
-    , next_announcement_(now + plan.interval)
-    , may_defend_(now) {}
+    , next_announcement_(awaits_service() ? now : now + plan.interval)
+    , may_defend_(now)
+    , service_deadline_(now + service_timeout) {}
 
 TimePoint Watchman::next() const {
     return plan_.announcements > 0 ? std::min(next_look_, next_announcement_) : next_look_;
 }
 
 Watchman::Duties Watchman::wake(TimePoint now) {
+    return wake(now, true);
+}
+
+Watchman::Duties Watchman::wake(TimePoint now, bool listening) {
     Duties duties;
     duties.verify = now > next() + frozen_after;
-    if (plan_.announcements > 0 && now >= next_announcement_) {
+    if (awaits_service() && !listening && now < service_deadline_) {
+        next_announcement_ = now + service_poll_interval;
+    } else if (plan_.announcements > 0 && now >= next_announcement_) {
         duties.announce = true;
         --plan_.announcements;
-        plan_.interval *= 2;
+        plan_.interval *= awaits_service() ? 1 : 2;
+        plan_.service_port = 0;
         next_announcement_ = now + plan_.interval;
     }
     if (now >= next_look_) {

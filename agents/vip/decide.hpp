@@ -77,9 +77,10 @@ std::string name_of(const Observation& observation, unsigned index);
 
 /// What start wants to go on after it returned.
 struct WatchPlan {
-    unsigned announcements = 0; ///< still to be sent
-    Milliseconds interval{200}; ///< to the next one; every further wait is twice as long
-    bool keep_watching = true;  ///< after the last one, for others that use the address
+    unsigned announcements = 0;     ///< still to be sent
+    Milliseconds interval{200};     ///< to the next one; every further wait is twice as long
+    bool keep_watching = true;      ///< after the last one, for others that use the address
+    std::uint16_t service_port = 0; ///< the first announcement waits for a listener on it
 };
 
 class Watchman {
@@ -90,6 +91,8 @@ public:
     static constexpr Milliseconds frozen_after{4000};
     /// DEFEND_INTERVAL of RFC 5227, 1.1.
     static constexpr Milliseconds defend_interval{10'000};
+    static constexpr Milliseconds service_timeout{5000};
+    static constexpr Milliseconds service_poll_interval{20};
 
     struct Duties {
         bool verify = false; ///< before anything else: does somebody else have it by now?
@@ -107,7 +110,10 @@ public:
 
     /// When it wants to be woken if nothing is heard.
     [[nodiscard]] TimePoint next() const;
+    [[nodiscard]] bool awaits_service() const { return plan_.service_port != 0; }
     Duties wake(TimePoint now);
+    /// LISTENING only matters while awaits_service().
+    Duties wake(TimePoint now, bool listening);
     /// Somebody else's packet was heard.
     Answer heard(const network::Claim& claim, TimePoint now);
 
@@ -116,6 +122,7 @@ private:
     TimePoint next_look_;
     TimePoint next_announcement_;
     TimePoint may_defend_;
+    TimePoint service_deadline_;
 };
 
 } // namespace twinsite::vip

@@ -6,6 +6,7 @@
 #include <twinsite/base/file.hpp>
 #include <twinsite/base/text.hpp>
 #include <twinsite/log/log.hpp>
+#include <twinsite/network/handover.hpp>
 #include <twinsite/network/segment.hpp>
 #include <twinsite/process/background.hpp>
 #include <twinsite/process/service.hpp>
@@ -13,6 +14,7 @@
 #include <fmt/format.h>
 #include <linux/capability.h>
 #include <poll.h>
+#include <sys/prctl.h>
 
 #include <algorithm>
 #include <array>
@@ -36,6 +38,14 @@ process::LockedBackground background_of(const std::filesystem::path& record, Clo
     return {with_ending(record, ".guard"), clock};
 }
 
+/// For packet sockets, and for the addresses that a guard may have to give up.
+void keep_network_capabilities() {
+    constexpr std::array needed{CAP_NET_RAW, CAP_NET_ADMIN};
+    static_cast<void>(process::keep_only(needed).has_value()); // it does its duty all the same
+}
+
+constexpr Milliseconds handover_timeout{10'000};
+
 class ProcessGuard final : public Guard {
 public:
     ProcessGuard(const RecordFile& record, std::string name, std::function<void()> show,
@@ -54,10 +64,7 @@ public:
         const TimePoint since = boot_time();
         return process_.begin([&] {
             show_();
-            // Packet sockets, and the addresses that it may have to give up.
-            constexpr std::array needed{CAP_NET_RAW, CAP_NET_ADMIN};
-            static_cast<void>(
-                process::keep_only(needed).has_value()); // it does its duty all the same
+            keep_network_capabilities();
             stand_guard({.name = name_,
                          .record_file = record_,
                          .report_file = report_,
@@ -70,6 +77,30 @@ public:
     /// It has nothing to finish.
     Status end(const Deadline& deadline) override {
         return process_.end(deadline, Milliseconds::zero());
+    }
+
+    void hand_over(const network::Interface& interface, const network::IpAddress& address,
+                   std::uint16_t port) override {
+        const auto warn = [&](const Error& error) {
+            log::warning("cannot forward connection requests for {}: {}", address.text(),
+                         error.message);
+        };
+        const Status begun = process::run_in_background(FileDescriptor(), [&] {
+            ::prctl(PR_SET_NAME, "vip-handover");
+            keep_network_capabilities();
+            const log::Session session({.name = name_, .use_stderr = false, .use_syslog = true});
+            const SystemClock clock;
+            const auto sent = network::forward_connection_requests(
+                interface, address, port, clock, Deadline::after(clock, handover_timeout));
+            if (!sent) {
+                warn(sent.error());
+            } else {
+                log::debug("forwarded {} connection requests for {}", *sent, address.text());
+            }
+        });
+        if (!begun) {
+            warn(begun.error());
+        }
     }
 
     std::optional<ConflictReport> take_report() override {
@@ -141,7 +172,8 @@ public:
     void run() {
         while (true) {
             wait();
-            const auto duties = watchman_.wake(clock_.now());
+            const bool listening = watchman_.awaits_service() && service_listens();
+            const auto duties = watchman_.wake(clock_.now(), listening);
             if (duties.verify && !still_ours()) {
                 return;
             }
@@ -160,6 +192,13 @@ public:
     }
 
 private:
+    /// An error must not delay the announcement.
+    [[nodiscard]] bool service_listens() const {
+        return std::ranges::any_of(addresses_, [&](const IpAddress& address) {
+            return network::is_listening(address, duty_.plan.service_port).value_or(true);
+        });
+    }
+
     bool listen() {
         for (const AssignedAddress& ours : duty_.record.addresses) {
             if (!network::has_neighbours(interface_, ours.address.family())) {

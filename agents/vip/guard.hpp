@@ -45,6 +45,10 @@ public:
     virtual Status begin(const Record& record, const WatchPlan& plan) = 0;
     /// End it. Success when there is none. Error timeout when it does not go.
     virtual Status end(const Deadline& deadline) = 0;
+    /// After ADDRESS was removed: a short-lived process forwards connection requests for PORT to
+    /// the next owner.
+    virtual void hand_over(const network::Interface& /*interface*/,
+                           const network::IpAddress& /*address*/, std::uint16_t /*port*/) {}
     /// What it reported; it is not reported again.
     virtual std::optional<ConflictReport> take_report() = 0;
     /// Forget everything it left behind.

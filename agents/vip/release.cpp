@@ -124,6 +124,18 @@ void Release::reset_connections(const Record& record) {
     }
 }
 
+void Release::hand_over(const Record& record) {
+    const std::uint16_t port = read_service_port(request_);
+    if (port == 0) {
+        return;
+    }
+    for (const AssignedAddress& each : record.addresses) {
+        if (const auto interface = adapters_.network.interface_at(each.interface)) {
+            adapters_.guard.hand_over(*interface, each.address, port);
+        }
+    }
+}
+
 Status Release::run() {
     const auto found = TRY(ours());
     // It must not announce an address that is about to go. If it hangs, the record's end ends it.
@@ -147,6 +159,7 @@ Status Release::run() {
     }
     adapters_.guard.clear();
     adapters_.record.remove();
+    hand_over(found);
     return {};
 }
 

@@ -28,6 +28,7 @@ private:
     /// What is here now and was put here by this resource.
     Result<Record> ours();
     Status add_by_parameters(Record& found, const std::optional<Record>& record);
+    void hand_over(const Record& record);
     void reset_connections(const Record& record);
 
     const Adapters& adapters_;

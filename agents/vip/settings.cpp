@@ -287,6 +287,11 @@ Result<std::vector<WantedAddress>> read_addresses(const ocf::Request& request) {
     return addresses;
 }
 
+std::uint16_t read_service_port(const ocf::Request& request) {
+    return static_cast<std::uint16_t>(
+        parse_integer(request.meta("service_port"), 1, UINT16_MAX).value_or(0));
+}
+
 Result<Settings> read_settings(const ocf::Request& request) {
     const ocf::Values& values = request.values;
     Settings settings;
@@ -314,6 +319,7 @@ Result<Settings> read_settings(const ocf::Request& request) {
     settings.watch = values.boolean("conflict_watch");
     settings.conflict_fails = values.text("on_conflict") == "fail";
     settings.reset_connections = values.boolean("reset_connections");
+    settings.service_port = read_service_port(request);
     settings.check_link = values.boolean("check_link_status");
     settings.network_namespace = values.text("network_namespace");
     return settings;

@@ -8,6 +8,7 @@
 #include <twinsite/network/network.hpp>
 #include <twinsite/network/segment.hpp>
 
+#include <cstdint>
 #include <optional>
 #include <string>
 #include <vector>
@@ -60,6 +61,7 @@ struct Settings {
     bool lvs = false; ///< an address that LVS keeps on lo waits while it is answered for here
     std::optional<std::uint32_t> address_label; ///< of the IPv6 addresses (RFC 6724)
     std::string network_namespace;
+    std::uint16_t service_port = 0; ///< see read_service_port()
 };
 
 /// Errors of kind invalid_config that name the parameter.
@@ -70,6 +72,10 @@ Result<std::vector<WantedAddress>> read_addresses(const ocf::Request& request);
 
 /// "DESTINATION[/PREFIX] [via GATEWAY] [metric N] [table N], ..."; "default" with a gateway.
 Result<std::vector<WantedRoute>> parse_routes(std::string_view text);
+
+/// The meta attribute service-port; 0 if it is unset or invalid. Unlike a parameter, it can be
+/// added to a running resource without any action by Pacemaker.
+std::uint16_t read_service_port(const ocf::Request& request);
 
 /// The nic parameter without a label behind a colon.
 std::string nic_name(const ocf::Request& request);

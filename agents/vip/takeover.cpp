@@ -138,9 +138,12 @@ void announce(const Adapters& adapters, const Interface& interface,
 }
 
 WatchPlan watch_plan(const Settings& settings, unsigned announcements) {
-    return {.announcements = announcements,
+    // A guard may replace one that was ended before its first announcement.
+    const bool defers = settings.service_port != 0 && settings.announce_in_background;
+    return {.announcements = defers ? std::max(announcements, 1U) : announcements,
             .interval = settings.announcement_interval,
-            .keep_watching = settings.watch};
+            .keep_watching = settings.watch,
+            .service_port = defers ? settings.service_port : std::uint16_t{0}};
 }
 
 void leave_guard(const Adapters& adapters, const Record& record, const WatchPlan& plan) {
@@ -359,6 +362,10 @@ Status Takeover::add(const Interface& interface, const Record& missing) {
 }
 
 void Takeover::announce_all(const Interface& interface, const Record& record) {
+    const WatchPlan deferred = watch_plan(settings_, settings_.announcements);
+    if (deferred.service_port != 0 && adapters_.guard.begin(record, deferred)) {
+        return;
+    }
     announce(adapters_, interface, settings_.addresses);
     unsigned left = settings_.announcements - 1;
     Milliseconds wait = settings_.announcement_interval;

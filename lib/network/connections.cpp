@@ -1,5 +1,6 @@
 #include "lib/network/netlink.hpp"
 
+#include <twinsite/network/handover.hpp>
 #include <twinsite/network/network.hpp>
 
 #include <linux/inet_diag.h>
@@ -7,6 +8,7 @@
 #include <netinet/in.h>
 #include <netinet/tcp.h>
 
+#include <algorithm>
 #include <array>
 #include <cstring>
 #include <vector>
@@ -33,12 +35,13 @@ std::array<std::uint8_t, 16> mapped(const IpAddress& ipv4) {
 }
 
 Status add_connections(NetlinkSocket& socket, std::uint8_t family, const void* local,
-                       std::size_t size, std::vector<Connection>& found) {
+                       std::size_t size, std::vector<Connection>& found,
+                       std::uint32_t states = live_states) {
     Message message(SOCK_DIAG_BY_FAMILY, NLM_F_DUMP);
     inet_diag_req_v2 request{};
     request.sdiag_family = family;
     request.sdiag_protocol = IPPROTO_TCP;
-    request.idiag_states = live_states;
+    request.idiag_states = states;
     message.append(request);
     const std::size_t before = found.size();
     return socket.ask(
@@ -67,6 +70,21 @@ Status destroy(NetlinkSocket& socket, const Connection& connection) {
 }
 
 } // namespace
+
+Result<bool> is_listening(const IpAddress& address, std::uint16_t port) {
+    auto socket = TRY(NetlinkSocket::open(NETLINK_SOCK_DIAG));
+    constexpr std::uint32_t listening = 1U << TCP_LISTEN;
+    const std::array<std::uint8_t, 16> wildcard{};
+    const std::uint8_t family = address.family() == Family::ipv4 ? AF_INET : AF_INET6;
+    std::vector<Connection> found;
+    TRY(add_connections(socket, family, address.data(), address.size(), found, listening));
+    TRY(add_connections(socket, AF_INET6, wildcard.data(), wildcard.size(), found, listening));
+    if (family == AF_INET) {
+        TRY(add_connections(socket, AF_INET, wildcard.data(), address.size(), found, listening));
+    }
+    return std::ranges::any_of(
+        found, [port](const Connection& each) { return ntohs(each.id.idiag_sport) == port; });
+}
 
 Result<unsigned> reset_connections(const IpAddress& local) {
     auto socket = TRY(NetlinkSocket::open(NETLINK_SOCK_DIAG));

@@ -13,6 +13,8 @@ namespace twinsite::site::cib {
 
 namespace {
 
+constexpr const char* iscsi_port = "3260";
+
 Xml mirror_clone(const Lun& lun) {
     const std::string id = mirror_id(lun.name);
     Xml mirror = primitive(id, "ocf", "twinsite", "mirror");
@@ -51,7 +53,7 @@ Xml mirror_clone(const Lun& lun) {
 }
 
 /// A second network may be lost without a move: the first one is there.
-Xml address_resource(const std::string& id, const Address& address, bool second,
+Xml address_resource(const std::string& id, const Address& address, bool second, bool before_target,
                      const Scores& scores) {
     Xml xml = primitive(id, "ocf", "twinsite", "vip");
     add_pairs(xml, "instance_attributes", fmt::format("{}-instance_attributes", id),
@@ -62,8 +64,9 @@ Xml address_resource(const std::string& id, const Address& address, bool second,
     add_operations(xml, {{.name = "start", .timeout = "30s"},
                          {.name = "stop", .timeout = "30s"},
                          {.name = "monitor", .interval = "10s", .timeout = "20s"}});
-    add_pairs(xml, "meta_attributes", fmt::format("{}-meta_attributes", id),
-              member_meta(scores.lun_member_stickiness));
+    Pairs meta = member_meta(scores.lun_member_stickiness);
+    meta.emplace_back("service-port", before_target ? iscsi_port : "");
+    add_pairs(xml, "meta_attributes", fmt::format("{}-meta_attributes", id), meta);
     return xml;
 }
 
@@ -89,7 +92,7 @@ std::string volume_numbers(const Lun& lun, const std::vector<std::string>& names
 }
 
 std::string with_iscsi_port(const std::string& ip) {
-    return ip.find(':') == std::string::npos ? ip + ":3260" : "[" + ip + "]:3260";
+    return (ip.find(':') == std::string::npos ? ip + ":" : "[" + ip + "]:") + iscsi_port;
 }
 
 /// "192.0.2.1:3260 [2001:db8::1]:3260"
@@ -161,20 +164,21 @@ Xml lun_group(const Lun& lun, const Scores& scores) {
         group.add(target_resource(lun, 2 * scores.lun_member_stickiness, "active"));
         return group;
     }
-    const auto add_addresses = [&] {
-        group.add(address_resource(address_id(lun.name), lun.address, false, scores));
+    const auto add_addresses = [&](bool before_target) {
+        group.add(
+            address_resource(address_id(lun.name), lun.address, false, before_target, scores));
         if (!lun.second_address.ip.empty()) {
-            group.add(
-                address_resource(second_address_id(lun.name), lun.second_address, true, scores));
+            group.add(address_resource(second_address_id(lun.name), lun.second_address, true,
+                                       before_target, scores));
         }
     };
     // LIO binds its portal to the address and opens it last, so the address comes first. tgt
     // listens on every address, so there the address is the door and comes last.
     if (lun.target.implementation == "tgt") {
         group.add(target_resource(lun, scores.lun_member_stickiness));
-        add_addresses();
+        add_addresses(false);
     } else {
-        add_addresses();
+        add_addresses(true);
         group.add(target_resource(lun, scores.lun_member_stickiness));
     }
     return group;

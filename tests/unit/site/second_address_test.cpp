@@ -46,6 +46,22 @@ std::string parameter(const Xml& primitive, std::string_view name) {
     return {};
 }
 
+TEST_F(SecondAddress, service_port_is_a_meta_attribute_of_addresses_that_start_first) {
+    const auto port_of = [&](std::string_view id) {
+        const Xml cib = render_cib(topology);
+        for (const Xml& pair : find_id(cib, id)->child("meta_attributes")->children) {
+            if (pair.get("name") == "service-port") {
+                return std::string(pair.get("value"));
+            }
+        }
+        return std::string();
+    };
+    EXPECT_EQ(port_of("address_red"), "3260");
+    EXPECT_EQ(port_of("address2_red"), "3260");
+    red.target.implementation = "tgt";
+    EXPECT_EQ(port_of("address_red"), "");
+}
+
 TEST_F(SecondAddress, comes_before_the_target_that_listens_on_it) {
     const Xml cib = render_cib(topology);
     const Xml* group = find_id(cib, "lun_red");
