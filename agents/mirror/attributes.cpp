@@ -38,9 +38,13 @@ Result<std::string> CrmAttributeScore::run(const std::string& what, const Deadli
 // attributes from the CIB when they have met again (seen with Pacemaker 2.1.5). pacemaker-attrd
 // still knows the value, and does not write one that has not changed. So the CIB is asked, which
 // the scheduler reads.
-Status CrmAttributeScore::publish(const std::string& score, const Deadline& deadline) {
+bool CrmAttributeScore::is_published(const std::string& score, const Deadline& deadline) {
     const auto known = run("--query", deadline);
-    if (known && trim(*known) == score) {
+    return known && trim(*known) == score;
+}
+
+Status CrmAttributeScore::publish(const std::string& score, const Deadline& deadline) {
+    if (is_published(score, deadline)) {
         return {};
     }
     // A refresh writes every attribute of the cluster: after each change, that is N * N writes for

@@ -26,6 +26,10 @@ public:
     /// Makes sure that the CIB has it. SCORE as Pacemaker writes it: a number or -INFINITY.
     virtual Status publish(const std::string& score, const Deadline& deadline) = 0;
     virtual Status withdraw(const Deadline& deadline) = 0;
+    /// Whether publishing SCORE is known to change nothing.
+    virtual bool is_published(const std::string& /*score*/, const Deadline& /*deadline*/) {
+        return false;
+    }
 };
 
 /// Through crm_attribute of HA_SBIN_DIR.
@@ -35,6 +39,7 @@ public:
 
     Status publish(const std::string& score, const Deadline& deadline) override;
     Status withdraw(const Deadline& deadline) override;
+    bool is_published(const std::string& score, const Deadline& deadline) override;
 
 private:
     Result<std::string> run(const std::string& what, const Deadline& deadline);

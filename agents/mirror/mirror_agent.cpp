@@ -26,6 +26,7 @@ constexpr Milliseconds promotion_settling{5000};
 /// the other site: after a black-out, when every node boots at once, that takes seconds. But an
 /// attribute daemon that hangs must not cost the action its own time: half of that, at most.
 constexpr Milliseconds score_timeout{15000};
+constexpr Milliseconds score_query_timeout{3000};
 /// A stopped copy's score harms nobody.
 constexpr Milliseconds withdrawal_timeout{3000};
 /// A stop keeps this much for removing the resource after a demotion that took long.
@@ -70,13 +71,18 @@ ocf::ActionTable MirrorAgent::actions(const ocf::Request& request) {
     const unsigned check_level = request.check_level;
     std::string type(request.meta("notify_type"));
     std::string operation(request.meta("notify_operation"));
+    const bool takeover = type == "post" && operation == "stop" &&
+                          request.notify_list("promote").nodes == std::vector{request.node()};
     return {{"start", [this] { return start(); }},
             {"stop", [this] { return stop(); }},
             {"promote", [this] { return promote(); }},
             {"demote", [this] { return demote(); }},
             {"monitor", [this, recurring = !request.probe,
                          recorded = !request.unrecorded] { return monitor(recurring, recorded); }},
-            {"notify", [this, type, operation] { return notify(type, operation); }},
+            {"notify",
+             [this, type, operation, takeover] {
+                 return takeover ? notify_before_takeover() : notify(type, operation);
+             }},
             {"reload-agent", [this] { return reload(); }},
             {"validate-all", [this, check_level] { return validate(check_level); }}};
 }
@@ -463,6 +469,25 @@ Outcome MirrorAgent::notify(std::string_view type, std::string_view operation) {
     // Promotions and demotions score themselves; every fork here prolongs a failover.
     if (type == "post" && (operation == "start" || operation == "stop")) {
         publish_now();
+    }
+    return Outcome::ok();
+}
+
+// Lowering the score would abort the transition, and so would the promotion by raising it again.
+// The difference only ranks replicas, and no other one is left.
+Outcome MirrorAgent::notify_before_takeover() {
+    const auto seen = look();
+    if (!seen) {
+        log::warning("{}", seen.error().message);
+    } else if (seen->configured) {
+        const Assessment now = judge(*seen);
+        const bool only_candidate = seen->peers.size() == 1 && !is_stale_copy(*seen) &&
+                                    now.score > 0 && now.score == settings_.scores.peer_unknown;
+        if (!only_candidate ||
+            !adapters_.score.is_published(score_text(settings_.scores.good),
+                                          deadline_.within(adapters_.clock, score_query_timeout))) {
+            publish(now);
+        }
     }
     return Outcome::ok();
 }

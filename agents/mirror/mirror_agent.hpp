@@ -73,6 +73,8 @@ private:
     Assessment judge(const Observation& seen);
     void publish(const Assessment& assessment);
     void publish_now();
+    /// The peer has stopped, and the same transition promotes this replica.
+    ocf::Outcome notify_before_takeover();
     /// What is seen, after a moment where the kernel is still making up its mind.
     Result<Observation> look();
     [[nodiscard]] Error explain_refusal(const Error& error, const Observation& seen,

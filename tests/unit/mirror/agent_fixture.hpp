@@ -24,6 +24,9 @@ public:
         published.emplace_back("withdrawn");
         return answer();
     }
+    bool is_published(const std::string& score, const Deadline& /*deadline*/) override {
+        return reachable && !published.empty() && published.back() == score;
+    }
 
 private:
     [[nodiscard]] Status answer() const {

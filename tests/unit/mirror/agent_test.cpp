@@ -311,6 +311,58 @@ TEST_F(MirrorActions, a_peer_that_came_or_went_changes_the_score_at_once) {
     EXPECT_THAT(score.published, ElementsAre("10000", "10000"));
 }
 
+class MirrorTakeover : public MirrorActions {
+protected:
+    MirrorTakeover() {
+        drbd.now = testing::FakeMirror::connected();
+        drbd.now.peers[0].connection = Connection::connecting;
+        drbd.now.peers[0].volumes[0].disk = Disk::unknown;
+    }
+
+    /// The score on rz2-a, which was BEFORE, after the notification of the peer's stop.
+    std::string score_after(const std::string& before, const std::string& promoted = "rz2-a") {
+        score.published = {before};
+        const auto request =
+            ocf::parse_request(description(), "notify",
+                               {{"OCF_RESKEY_drbd_resource", "red"},
+                                {"OCF_RESKEY_CRM_meta_on_node", "rz2-a"},
+                                {"OCF_RESKEY_CRM_meta_notify_type", "post"},
+                                {"OCF_RESKEY_CRM_meta_notify_operation", "stop"},
+                                {"OCF_RESKEY_CRM_meta_notify_promote_uname", promoted}},
+                               clock);
+        MirrorAgent notified = agent();
+        for (const auto& [name, action] : notified.actions(request.value())) {
+            if (name == "notify") {
+                EXPECT_EQ(action().code, ExitCode::success);
+            }
+        }
+        return score.published.back();
+    }
+};
+
+TEST_F(MirrorTakeover, keeps_the_score_until_the_promotion_or_the_next_monitor) {
+    EXPECT_EQ(score_after("10000"), "10000");
+    agent().monitor(true);
+    EXPECT_EQ(score.published.back(), "1000");
+}
+
+TEST_F(MirrorTakeover, lowers_the_score_unless_this_node_is_being_promoted) {
+    EXPECT_EQ(score_after("10000", " "), "1000");
+    EXPECT_EQ(score_after("10000", "rz1-a"), "1000");
+}
+
+TEST_F(MirrorTakeover, lowers_the_score_if_there_is_a_third_replica) {
+    drbd.now.peers.push_back(drbd.now.peers[0]);
+    drbd.now.peers[1].name = "third";
+    EXPECT_EQ(score_after("10000"), "1000");
+}
+
+TEST_F(MirrorTakeover, publishes_every_change_of_promotability) {
+    EXPECT_EQ(score_after("-INFINITY"), "1000");
+    caretaker.held = "the peer has newer data";
+    EXPECT_EQ(score_after("10000"), "-INFINITY");
+}
+
 TEST_F(MirrorActions, notifications_before_the_fact_cost_nothing) {
     drbd.now = testing::FakeMirror::connected();
     for (const char* operation : {"start", "stop", "promote", "demote"}) {
