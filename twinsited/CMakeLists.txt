@@ -4,8 +4,8 @@ pkg_check_modules(libqb REQUIRED IMPORTED_TARGET libqb)
 twinsite_library(
   daemon_service
   SOURCES event_loop.cpp health.cpp health_watch.cpp instance_host.cpp instance_survey.cpp instance_watch.cpp instances.cpp
-          kernel_events.cpp mailbox.cpp manual_moves.cpp metrics.cpp metrics_server.cpp options.cpp sensors.cpp smart.cpp watch.cpp
-          watchlist.cpp
+          kernel_events.cpp mailbox.cpp manual_moves.cpp metrics.cpp metrics_server.cpp options.cpp sensors.cpp smart.cpp
+          start_retry.cpp watch.cpp watchlist.cpp
   LINK twinsite_alerts twinsite_attrd twinsite_config twinsite_daemon twinsite_executor twinsite_grant twinsite_guard
        twinsite_hypervisor twinsite_log twinsite_multipath twinsite_network twinsite_process twinsite_xml
   PRIVATE PkgConfig::libqb PkgConfig::microhttpd nlohmann_json::nlohmann_json)

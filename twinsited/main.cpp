@@ -3,6 +3,7 @@
 #include "twinsited/manual_moves.hpp"
 #include "twinsited/options.hpp"
 #include "twinsited/sensors.hpp"
+#include "twinsited/start_retry.hpp"
 #include "twinsited/watch.hpp"
 
 #include <twinsite/log/log.hpp>
@@ -79,7 +80,10 @@ public:
         , server_(MetricsPage(metrics_, options.health))
         , watch_({loop_, mailbox_, kernel_log_, *executor_, runner_, metrics_, clock_,
                   [this] { return instances_.text() + health_.text(); },
-                  [this](const Message& message) { moves_.take(message); }}) {}
+                  [this](const Message& message) {
+                      moves_.take(message);
+                      retries_.take(message);
+                  }}) {}
 
     Status run() {
         TRY(loop_.watch(signals_.get(), [this] { take_signal(); }));
@@ -109,6 +113,7 @@ private:
         metrics_.set_health(health_.shown());
         instances_.turn([this] { return watch_.monitored_guests(); });
         moves_.turn();
+        retries_.turn();
         serve_metrics();
         process::tell_systemd("READY=1\nWATCHDOG=1");
         if (process::program_was_replaced()) {
@@ -150,6 +155,7 @@ private:
     HealthWatch health_;
     InstanceWatch instances_{*executor_, metrics_, clock_};
     ManualMoveWatch moves_{clock_};
+    StartRetryWatch retries_;
     MetricsServer server_;
     Watch watch_;
     Deadline next_second_{TimePoint()};
