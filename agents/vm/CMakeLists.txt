@@ -2,7 +2,7 @@
 twinsite_library(vm_description SOURCES description.cpp LINK twinsite_ocf)
 twinsite_library(
   vm_agent
-  SOURCES around_start.cpp checks.cpp context.cpp evidence.cpp grace_periods.cpp
+  SOURCES around_start.cpp checks.cpp context.cpp evidence.cpp grace_periods.cpp lost_storage_host.cpp
           grants.cpp handover.cpp host_disks.cpp identification.cpp judge.cpp migrate.cpp migration_file.cpp newest_data.cpp
           own_attributes.cpp resource_identity.cpp restart_policy.cpp saving.cpp settings.cpp start.cpp stop.cpp
           stop_ladder.cpp storage_watch.cpp vm_agent.cpp

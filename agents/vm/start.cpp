@@ -5,6 +5,7 @@
 #include "agents/vm/handover.hpp"
 #include "agents/vm/host_disks.hpp"
 #include "agents/vm/identification.hpp"
+#include "agents/vm/lost_storage_host.hpp"
 #include "agents/vm/saving.hpp"
 #include "agents/vm/storage_watch.hpp"
 #include "agents/vm/vm_agent.hpp"
@@ -23,6 +24,7 @@ namespace {
 constexpr Milliseconds poll_interval{500};
 constexpr Milliseconds launch_interval{2000};
 constexpr Milliseconds disk_timeout{3000};
+constexpr Milliseconds storage_host_interval{5000};
 /// For memory that others are giving back, and bridges of a host that boots.
 constexpr Milliseconds host_timeout{10000};
 constexpr Milliseconds create_reserve{15000};
@@ -203,7 +205,8 @@ Status wait_for_disks(const Context& context, const Definition& definition) {
         std::min(disk_timeout, context.request.deadline.left(context.clock) / 4);
     Status answered;
     bool told = false;
-    const bool there = poll_until(context.clock, deadline, poll_interval, [&] {
+    Deadline next_query = Deadline::after(context.clock, storage_host_interval);
+    poll_until(context.clock, deadline, poll_interval, [&] {
         // Each disk has its own time, and the last look has as much of it as the first.
         const Deadline round =
             std::max(limit, Deadline::after(context.clock, per_disk),
@@ -213,9 +216,16 @@ Status wait_for_disks(const Context& context, const Definition& definition) {
             told = true;
             log::notice("waiting for storage: {}", answered.error().message);
         }
+        if (!answered && next_query.passed(context.clock)) {
+            if (storage_host_is_lost(context, definition, deadline)) {
+                answered = fail(answered.error().in("its host has left the cluster"));
+                return true;
+            }
+            next_query = Deadline::after(context.clock, storage_host_interval);
+        }
         return answered.has_value();
     });
-    if (!there) {
+    if (!answered) {
         return fail(ErrorKind::unreachable,
                     fmt::format("storage is unavailable: {}", answered.error().message));
     }

@@ -136,6 +136,22 @@ TEST_F(Start, waits_for_storage_that_is_just_coming) {
     EXPECT_GT(took, Milliseconds(39000));
 }
 
+TEST_F(Start, does_not_delay_the_recovery_of_a_lost_storage_host) {
+    bool lost = false;
+    host.programs = [&](const std::vector<std::string>& words) {
+        const bool matches = lost && words.back().find("'198.51.100.101'") != std::string::npos;
+        return process::Output{0, matches ? "<lrm_rsc_op/>" : "", ""};
+    };
+    host.disks_answer = false;
+    host.later(Milliseconds(12000), [&] { lost = true; });
+    expect_refused(ExitCode::error, "storage is unavailable: its host has left the cluster: "
+                                    "198.51.100.101:3260: Connection refused");
+    EXPECT_GT(took, Milliseconds(12000));
+    EXPECT_LT(took, Milliseconds(18000));
+    host.disks_answer = true;
+    EXPECT_EQ(perform("start").code, ExitCode::success) << "only Corosync is partitioned";
+}
+
 TEST_F(Start, does_not_wait_for_storage_beyond_its_time) {
     host.disks_answer = false;
     expect_refused(ExitCode::error,
