@@ -7,6 +7,7 @@
 
 #include <algorithm>
 #include <optional>
+#include <utility>
 
 namespace twinsite::mirror {
 
@@ -409,7 +410,8 @@ Outcome MirrorAgent::promote() {
     PromotionRules rules{.consistent_will_do = settings_.scores.consistent > 0,
                          .two_primaries = settings_.promoted_max == 2};
     const auto soon = Deadline::after(adapters_.clock, promotion_settling);
-    const bool decided = poll_until(adapters_.clock, deadline_, look_again, [&] {
+    bool ordered = false;
+    const auto attempt = [&] {
         const auto seen = adapters_.mirror.observe(deadline_);
         rules.just_begun = !soon.passed(adapters_.clock);
         if (!seen) {
@@ -455,7 +457,11 @@ Outcome MirrorAgent::promote() {
         if (!promoted && (promoted.error().kind != ErrorKind::timeout || refusal.empty())) {
             refusal = promoted.error().message;
         }
+        ordered = promoted.has_value();
         return false;
+    };
+    const bool decided = poll_until(adapters_.clock, deadline_, look_again, [&] {
+        return attempt() || (std::exchange(ordered, false) && attempt());
     });
     if (!decided) {
         return Outcome::of(ExitCode::error,

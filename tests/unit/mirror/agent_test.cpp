@@ -148,6 +148,12 @@ TEST_F(MirrorActions, promote_and_demote_are_idempotent) {
     EXPECT_EQ(agent().monitor().code, ExitCode::success);
 }
 
+TEST_F(MirrorActions, a_successful_promotion_is_verified_without_a_delay) {
+    drbd.now = testing::FakeMirror::connected();
+    EXPECT_EQ(agent().promote().code, ExitCode::success);
+    EXPECT_EQ(elapsed(), Milliseconds::zero());
+}
+
 TEST_F(MirrorActions, promote_and_demote_of_a_stopped_mirror_say_so) {
     EXPECT_EQ(agent().promote().code, ExitCode::not_running);
     EXPECT_EQ(agent().demote().code, ExitCode::not_running);
