@@ -1,4 +1,6 @@
 // Changing the CIB: the steps that apply, drain, move and all topology edits share.
+#include "lib/operations/cluster/partial_change.hpp"
+
 #include <twinsite/arbiter/client.hpp>
 #include <twinsite/base/text.hpp>
 #include <twinsite/operations/cluster_requests.hpp>
@@ -142,11 +144,7 @@ Status make_cib_change(Environment& env, const Prediction& prediction,
         TRY(check_still_harmless(env, prediction, *std::move(waited)));
     }
     const site::Xml before = TRY(stop_removed_resources(env, prediction, options));
-    TRY(replace_configuration(env, before, prediction.after));
-    if (!prediction.changes.empty()) {
-        env.reporter.note("applied");
-    }
-    return {};
+    return replace_configuration(env, before, prediction.after);
 }
 
 /// A cluster also settles when it has given up on a VM.
@@ -231,7 +229,13 @@ ChangeOptions change_options(const Environment& env) {
 Plan plan_change(Environment& env, Prediction prediction, const ChangeOptions& options) {
     report_prediction(env, prediction);
     const auto shared = std::make_shared<const Prediction>(std::move(prediction));
-    const auto change = [&env, shared, options] { return make_cib_change(env, *shared, options); };
+    const auto change = [&env, shared, options]() -> Status {
+        TRY(make_cib_change(env, *shared, options));
+        if (!shared->changes.empty()) {
+            env.reporter.note("applied");
+        }
+        return {};
+    };
     const auto interrupted = shared->interruptions.size() + shared->starved.size();
     Plan result;
     if (!shared->changes.empty()) {
@@ -259,6 +263,16 @@ Plan plan_change(Environment& env, Prediction prediction, const ChangeOptions& o
                     .quiet = true});
     }
     return result;
+}
+
+Status make_partial_change(Environment& env, site::Xml before, site::Xml after,
+                           const ChangeOptions& options) {
+    const auto prediction = TRY(predict_change(env, std::move(before), std::move(after)));
+    const auto interrupted = prediction.interruptions.size() + prediction.starved.size();
+    if (interrupted > 0 && !options.allow_restarts) {
+        return fail(would_interrupt(interrupted));
+    }
+    return make_cib_change(env, prediction, options);
 }
 
 Result<Plan> plan_apply(Environment& env, const site::Topology& topology,

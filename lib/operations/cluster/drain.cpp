@@ -1,8 +1,11 @@
+#include "lib/operations/cluster/partial_change.hpp"
+
 #include <twinsite/operations/cluster_requests.hpp>
 #include <twinsite/operations/live.hpp>
 #include <twinsite/operations/path_states.hpp>
 #include <twinsite/operations/rolling.hpp>
 #include <twinsite/site/drain.hpp>
+#include <twinsite/site/ids.hpp>
 #include <twinsite/site/site_map.hpp>
 
 #include <fmt/format.h>
@@ -96,6 +99,57 @@ Result<Plan> plan_undrain(Environment& env, const site::Topology& topology,
     return result;
 }
 
+Result<Live> read_if_drainable(Environment& env, const site::Topology& topology,
+                               const std::vector<std::string>& nodes) {
+    auto live = TRY(read_cluster(env));
+    TRY(read_path_states(env, topology, live.state));
+    if (std::string why = site::last_copy_on(topology, live.state, nodes); !why.empty()) {
+        return fail(ErrorKind::conflict, std::move(why));
+    }
+    return live;
+}
+
+bool can_move_luns_first(const site::Topology& topology, const Live& live,
+                         const std::vector<std::string>& nodes) {
+    const auto is_drained = [&](const std::string& node) {
+        return std::ranges::count(nodes, node) > 0;
+    };
+    const auto is_served_there = [&](const site::Lun& lun) {
+        const site::ResourceState* target = live.state.resource(site::target_id(lun.name));
+        return target != nullptr &&
+               std::ranges::any_of(target->running, is_drained, &site::Instance::node);
+    };
+    // with_mirrors_only() would end an existing standby.
+    return std::ranges::none_of(site::nodes_in_standby(live.cib), is_drained) &&
+           std::ranges::any_of(topology.luns, is_served_there);
+}
+
+Status enter_standby(Environment& env, const site::Topology& topology,
+                     const std::vector<std::string>& nodes, const ChangeOptions& options) {
+    const auto live = TRY(read_if_drainable(env, topology, nodes));
+    auto change = TRY(site::with_standby(live.cib, nodes, true));
+    return make_partial_change(
+        env, live.cib, site::with_disconnected(std::move(change.cib), live.state, nodes), options);
+}
+
+/// In standby, Pacemaker would stop each replica between its demotion and the peer's promotion,
+/// while the guests wait for their LUN.
+Status move_luns_then_enter_standby(Environment& env, const site::Topology& topology,
+                                    const std::vector<std::string>& nodes, const site::Xml& cib,
+                                    const ChangeOptions& options) {
+    env.step_had_no_effect = true;
+    auto first = TRY(site::with_mirrors_only(cib, topology, nodes));
+    TRY(make_partial_change(env, cib, std::move(first.cib), options));
+    Status moved = wait_until_settled(env, options.wait.value_or(Milliseconds()));
+    TRY(enter_standby(env, topology, nodes, options).map_error([&](const Error& error) {
+        env.step_had_no_effect = false;
+        return error.in("the drain has begun, but standby was not entered (repeat the command or "
+                        "run \"twinsite undrain\")");
+    }));
+    env.reporter.note("applied");
+    return moved;
+}
+
 } // namespace
 
 Result<Plan> plan_drain(Environment& env, const site::Topology& topology,
@@ -104,11 +158,7 @@ Result<Plan> plan_drain(Environment& env, const site::Topology& topology,
     if (service == Service::all) {
         return plan_undrain(env, topology, nodes, options);
     }
-    auto live = TRY(read_cluster(env));
-    TRY(read_path_states(env, topology, live.state));
-    if (std::string why = site::last_copy_on(topology, live.state, nodes); !why.empty()) {
-        return fail(ErrorKind::conflict, std::move(why));
-    }
+    auto live = TRY(read_if_drainable(env, topology, nodes));
     auto change =
         TRY(service == Service::mirrors ? site::with_mirrors_only(live.cib, topology, nodes)
                                         : site::with_standby(live.cib, nodes, true));
@@ -128,8 +178,14 @@ Result<Plan> plan_drain(Environment& env, const site::Topology& topology,
     if (!quorum.empty()) {
         env.reporter.note(quorum + ".");
     }
-    Plan result = plan_change(
-        env, TRY(predict_change(env, std::move(live.cib), std::move(change.cib))), options);
+    Plan result =
+        plan_change(env, TRY(predict_change(env, live.cib, std::move(change.cib))), options);
+    if (service == Service::none && options.wait && env.cluster.acts() &&
+        can_move_luns_first(topology, live, nodes)) {
+        result.steps.front().run = [&env, topology, nodes, cib = std::move(live.cib), options] {
+            return move_luns_then_enter_standby(env, topology, nodes, cib, options);
+        };
+    }
     if (!site::still_connected(topology, live.state, nodes).empty()) {
         result.add(disconnect_step(env, topology, nodes, options));
     }

@@ -263,6 +263,63 @@ TEST(ClusterOperations, maintain_drains_a_node_again_that_was_undrained_after_a_
     EXPECT_EQ(Json(model.boots).dump(), R"({"rz1-a":1,"rz2-a":1,"rz2-b":1})");
 }
 
+/// The LUN red takes ten seconds to leave rz1-a.
+struct DrainModel : ClusterModel {
+    int seconds = 0;
+    int seconds_in_standby = 0;
+    bool peer_fails = false;
+
+    DrainModel() {
+        cluster.running = true;
+        env.options.wait = std::chrono::seconds(60);
+        clock.on_pause = [this] {
+            ++seconds;
+            seconds_in_standby += in_standby() ? 1 : 0;
+            score("rz2-a", "red") = peer_fails ? "-INFINITY" : "10000";
+        };
+        cluster.schedule = [this](const site::Xml& /*cib*/) {
+            return std::vector<site::Movement>(cluster.changes > 0 && seconds < 10 ? 1 : 0);
+        };
+    }
+
+    [[nodiscard]] bool in_standby() const {
+        return site::to_text(cluster.cib).find("name=\"standby\"") != std::string::npos;
+    }
+    std::string drain() { return error_of(DrainRequest{"node", "rz1-a"}); }
+};
+
+TEST(ClusterOperations, drain_keeps_the_replicas_running_until_the_luns_have_moved) {
+    DrainModel model;
+    EXPECT_EQ(model.drain(), "");
+    EXPECT_EQ(model.seconds, 10);
+    EXPECT_EQ(model.seconds_in_standby, 0);
+    EXPECT_TRUE(model.in_standby());
+}
+
+TEST(ClusterOperations, drain_without_wait_enters_standby_immediately) {
+    DrainModel model;
+    model.env.options.wait.reset();
+    EXPECT_EQ(model.drain(), "");
+    EXPECT_EQ(model.seconds, 0);
+    EXPECT_TRUE(model.in_standby());
+}
+
+TEST(ClusterOperations, drain_enters_standby_when_its_wait_times_out) {
+    DrainModel model;
+    model.env.options.wait = std::chrono::seconds(3);
+    EXPECT_NE(model.drain(), "");
+    EXPECT_TRUE(model.in_standby());
+}
+
+TEST(ClusterOperations, drain_does_not_stop_a_replica_that_has_become_the_last_good_one) {
+    DrainModel model;
+    model.peer_fails = true;
+    EXPECT_THAT(model.drain(), HasSubstr("standby was not entered"));
+    EXPECT_FALSE(model.in_standby());
+    EXPECT_FALSE(
+        model.execute(make_operation("undrain", DrainRequest{"node", "rz1-a", true})).error);
+}
+
 TEST(ClusterOperations, undrain_waits_for_the_resynchronization_and_the_failback) {
     ClusterModel model;
     ASSERT_EQ(model.error_of(DrainRequest{"site", "rz1"}), "");
