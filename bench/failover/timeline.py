@@ -73,7 +73,7 @@ def lines_since(layout, offsets):
 
 def launched(node, guest):
     """When libvirt began with the guest's process."""
-    line = remote.call(node, f"grep 'starting up libvirt' /var/log/libvirt/qemu/{guest}.log | tail -n 1").stdout
+    line = remote.call(node, f"grep -ao '[-0-9]* [0-9:.+]*: starting up libvirt' /var/log/libvirt/qemu/{guest}.log | tail -n 1").stdout
     return datetime.datetime.strptime(line.partition(": ")[0], "%Y-%m-%d %H:%M:%S.%f%z").timestamp()
 
 
