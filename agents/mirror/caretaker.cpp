@@ -27,6 +27,19 @@ constexpr Milliseconds timeout{3000};
 /// The handler looks for 6 s at most.
 constexpr Milliseconds review_timeout{8000};
 
+/// The first monitor follows a promotion immediately. A changed attribute would abort the
+/// transition before the LUN is exported, so the generation is left to the next monitor, as it is
+/// when a promoted replica loses its peer. StandAlone suggests a split brain, which cannot wait.
+bool was_just_promoted(const Memory& memory, const Observation& seen, UnixTime now) {
+    constexpr UnixTime first_monitor_within = 5;
+    if (seen.role != Role::primary || memory.roles.empty() || memory.loss_accepted ||
+        std::ranges::count(seen.peers, Connection::stand_alone, &Peer::connection) > 0) {
+        return false;
+    }
+    const RoleChange& last = memory.roles.back();
+    return last.role == Role::primary && now >= last.at && now < last.at + first_monitor_within;
+}
+
 std::string local_time(UnixTime at) {
     return fmt::format("{:%Y-%m-%d %H:%M:%S}", fmt::localtime(at));
 }
@@ -273,7 +286,9 @@ std::string LocalCaretaker::split_brain_warning(const Memory& memory, const Obse
     if (recorded) {
         return show_split_brain(*memory.split_brain, memory, seen, deadline);
     }
-    const auto look = split_watch_.look(seen, now_(), deadline);
+    const auto look = was_just_promoted(memory, seen, now_())
+                          ? SplitWatch::Finding{}
+                          : split_watch_.look(seen, now_(), deadline);
     if (look.peer_is_ahead && !memory.peer_is_ahead) {
         log::warning("{}: the peer has newer data", resource_);
         remember([](Memory& changed) { changed.peer_is_ahead = true; }, deadline);

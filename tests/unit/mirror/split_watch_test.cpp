@@ -212,6 +212,17 @@ TEST_F(SplitWatching, once_connected_again_the_survivor_may_be_promoted_also_dur
                                               "chosen";
 }
 
+TEST_F(SplitWatching, the_first_monitor_after_a_takeover_does_not_abort_the_transition) {
+    away.caretaker().note_role(Role::primary,
+                               Deadline::after(testing::FakeClock(), Milliseconds(1000)));
+    away.node.generation = away_alone;
+    away.look(apart(Role::primary));
+    EXPECT_FALSE(attributes.contains("rz2-a/mirror-generation-red"));
+    now += 9;
+    away.look(apart(Role::primary));
+    EXPECT_EQ(attributes["rz2-a/mirror-generation-red"], away_alone);
+}
+
 TEST_F(SplitWatching, generations_are_shown_while_apart_and_cost_nothing_while_nothing_changes) {
     const auto waiting = apart(Role::secondary);
     away.look(waiting);
