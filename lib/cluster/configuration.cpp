@@ -3,6 +3,7 @@
 #include <twinsite/base/result.hpp>
 #include <twinsite/base/text.hpp>
 #include <twinsite/cluster/configuration.hpp>
+#include <twinsite/site/probe_history.hpp>
 #include <twinsite/site/xml.hpp>
 #include <twinsite/xml/document.hpp>
 
@@ -158,7 +159,7 @@ public:
         constexpr int tries = 20;
         Status done;
         for (int i = 0; i < tries; ++i) {
-            const auto now = read();
+            auto now = read();
             if (!now) {
                 return fail(ErrorKind::unreachable, now.error().in("nothing was changed").message);
             }
@@ -166,6 +167,12 @@ public:
                 return fail(ErrorKind::conflict,
                             "the cluster's configuration changed in the meantime; nothing was "
                             "changed, review the plan again");
+            }
+            if (const auto paths = site::erase_duplicate_probes(*now); !paths.empty()) {
+                // Separately: replacing the status starts an election, which would restore them.
+                TRY(remove(join(paths, "|")));
+                done = fail(ErrorKind::conflict, "resources are being probed; nothing was changed");
+                continue;
             }
             done = replace(*now, after);
             if (done || done.error().kind != ErrorKind::conflict) {
@@ -187,6 +194,17 @@ private:
             return fail(from_pacemaker(code, "the cluster's configuration could not be read"));
         }
         return tree;
+    }
+
+    Status remove(const std::string& xpath) {
+        const int code = session_->cmds->remove(session_.get(), xpath.c_str(), nullptr,
+                                                cib_xpath | cib_multiple | cib_sync_call);
+        if (code < 0) {
+            return fail(ErrorKind::unreachable,
+                        fmt::format("cannot update the resource history: {}; nothing was changed",
+                                    pcmk_strerror(code)));
+        }
+        return {};
     }
 
     /// NOW keeps its version, so the cluster refuses it when anything has changed since.

@@ -4,6 +4,7 @@
 #include <twinsite/operations/prediction.hpp>
 #include <twinsite/site/check.hpp>
 #include <twinsite/site/preserved.hpp>
+#include <twinsite/site/probe_history.hpp>
 #include <twinsite/site/render.hpp>
 
 #include <fmt/format.h>
@@ -45,6 +46,7 @@ Result<Prediction> predict_change(Environment& env, site::Xml before, site::Xml 
     Prediction prediction;
     prediction.changes = site::differences(before, after);
     if (!prediction.changes.empty()) {
+        site::erase_duplicate_probes(after); // as the change will
         prediction.movements = TRY(env.cluster.simulate(after));
         prediction.interruptions = site::interruptions(prediction.movements, {}, before, after);
     }

@@ -97,7 +97,7 @@ const std::map<std::string_view, Names> site_headers{
     {"check", {"assessment", "check", "domain_check", "placement_rules", "self_fencing"}},
     {"change",
      {"addition", "change", "disk_move", "domain_edit", "drain", "go_live", "hardware_edit", "move",
-      "power", "preserved", "resolve", "xml_patch"}},
+      "power", "preserved", "probe_history", "resolve", "xml_patch"}},
     {"importing", {"import"}},
 };
 
