@@ -174,6 +174,16 @@ std::vector<Parameter> what_comes_along() {
          .default_value = "0",
          .low = 0,
          .high = 32765},
+        {.name = "service_port",
+         .type = Type::integer,
+         .shortdesc = "TCP port of a service that starts after the address",
+         .longdesc = "After a move, announce the address once a service listens on this port, and "
+                     "forward the connection requests that the previous node has received. 0 "
+                     "disables both.",
+         .default_value = "0",
+         .reloadable = true,
+         .low = 0,
+         .high = 65535},
         {.name = "reset_connections",
          .type = Type::boolean,
          .shortdesc = "Reset TCP connections on stop",

@@ -288,8 +288,7 @@ Result<std::vector<WantedAddress>> read_addresses(const ocf::Request& request) {
 }
 
 std::uint16_t read_service_port(const ocf::Request& request) {
-    return static_cast<std::uint16_t>(
-        parse_integer(request.meta("service_port"), 1, UINT16_MAX).value_or(0));
+    return static_cast<std::uint16_t>(request.values.integer("service_port"));
 }
 
 Result<Settings> read_settings(const ocf::Request& request) {

@@ -73,8 +73,7 @@ Result<std::vector<WantedAddress>> read_addresses(const ocf::Request& request);
 /// "DESTINATION[/PREFIX] [via GATEWAY] [metric N] [table N], ..."; "default" with a gateway.
 Result<std::vector<WantedRoute>> parse_routes(std::string_view text);
 
-/// The meta attribute service-port; 0 if it is unset or invalid. Unlike a parameter, it can be
-/// added to a running resource without any action by Pacemaker.
+/// 0 if there is none.
 std::uint16_t read_service_port(const ocf::Request& request);
 
 /// The nic parameter without a label behind a colon.

@@ -58,9 +58,6 @@ Outcome VipAgent::start() {
     if (!settings) {
         return Outcome::of(settings.error());
     }
-    if (settings->service_port == 0 && !request_.meta("service_port").empty()) {
-        log::warning("ignoring the meta attribute service-port: it must be from 1 to 65535");
-    }
     const auto seen = look(*settings, true);
     if (!seen) {
         return Outcome::of(seen.error());

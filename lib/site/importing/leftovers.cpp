@@ -219,7 +219,6 @@ bool is_settled(std::string_view name) {
                                                     "promoted-max",
                                                     "promoted-node-max",
                                                     "resource-stickiness",
-                                                    "service-port",
                                                     "site",
                                                     "target-role"};
     return settled.contains(name);

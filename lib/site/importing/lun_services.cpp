@@ -317,6 +317,7 @@ void read_one(Working& work, Item& item, const std::string& place, Address& addr
     }
     static_cast<void>(item.take("ip"));
     static_cast<void>(item.take("ipv6addr"));
+    static_cast<void>(item.take("service_port"));
 }
 
 } // namespace

@@ -60,13 +60,13 @@ Xml address_resource(const std::string& id, const Address& address, bool second,
               {{"ip", address.ip},
                {"cidr_netmask", address.prefix > 0 ? std::to_string(address.prefix) : ""},
                {"nic", address.nic},
-               {"check_link_status", second ? "false" : ""}});
+               {"check_link_status", second ? "false" : ""},
+               {"service_port", before_target ? iscsi_port : ""}});
     add_operations(xml, {{.name = "start", .timeout = "30s"},
                          {.name = "stop", .timeout = "30s"},
                          {.name = "monitor", .interval = "10s", .timeout = "20s"}});
-    Pairs meta = member_meta(scores.lun_member_stickiness);
-    meta.emplace_back("service-port", before_target ? iscsi_port : "");
-    add_pairs(xml, "meta_attributes", fmt::format("{}-meta_attributes", id), meta);
+    add_pairs(xml, "meta_attributes", fmt::format("{}-meta_attributes", id),
+              member_meta(scores.lun_member_stickiness));
     return xml;
 }
 

@@ -1,4 +1,4 @@
-// With service-port, a client that connects during a move is neither refused nor has to retransmit.
+// With service_port, a client that connects during a move is neither refused nor has to retransmit.
 #include "tests/host/vip/world.hpp"
 
 #include <fmt/format.h>
@@ -26,8 +26,8 @@ time.sleep(60)
 class Handover : public World, public ::testing::WithParamInterface<std::string> {
 protected:
     static void act(const Host& host, const std::string& action, const std::string& port = "3260") {
-        const auto run = host.agent(
-            action, {{"ip", GetParam()}, {"nic", "eth0"}, {"CRM_meta_service_port", port}});
+        const auto run =
+            host.agent(action, {{"ip", GetParam()}, {"nic", "eth0"}, {"service_port", port}});
         EXPECT_EQ(run.exit_code, 0) << run.err;
     }
 
@@ -79,9 +79,10 @@ TEST_P(Handover, address_without_a_listener_is_announced_after_the_timeout) {
     EXPECT_TRUE(soon([&] { return announced(); }));
 }
 
-TEST_P(Handover, invalid_port_is_ignored) {
+TEST_P(Handover, invalid_port_fails_a_start_but_not_a_stop) {
+    EXPECT_EQ(b.agent("start", {{"ip", GetParam()}, {"service_port", "65537"}}).exit_code, 6);
     set_neighbour("reachable");
-    act(b, "start", "65537");
+    act(b, "start", "0");
     EXPECT_TRUE(soon([&] { return announced(); }));
     act(b, "stop", "iscsi");
     EXPECT_EQ(shell("ip netns pids b").out, "");

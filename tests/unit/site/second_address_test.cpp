@@ -46,15 +46,10 @@ std::string parameter(const Xml& primitive, std::string_view name) {
     return {};
 }
 
-TEST_F(SecondAddress, service_port_is_a_meta_attribute_of_addresses_that_start_first) {
+TEST_F(SecondAddress, service_port_is_set_for_addresses_that_start_first) {
     const auto port_of = [&](std::string_view id) {
         const Xml cib = render_cib(topology);
-        for (const Xml& pair : find_id(cib, id)->child("meta_attributes")->children) {
-            if (pair.get("name") == "service-port") {
-                return std::string(pair.get("value"));
-            }
-        }
-        return std::string();
+        return parameter(*find_id(cib, id), "service_port");
     };
     EXPECT_EQ(port_of("address_red"), "3260");
     EXPECT_EQ(port_of("address2_red"), "3260");
