@@ -41,7 +41,7 @@ protected:
         lab_->must(
             client,
             fmt::format("for m in nbd sd_mod iscsi_tcp; do modprobe $m; done; iscsid && "
-                        "LIBISCSI_TCP_USER_TIMEOUT=2000 LIBISCSI_TCP_KEEPIDLE=2 "
+                        "LIBISCSI_TCP_USER_TIMEOUT=5000 LIBISCSI_TCP_KEEPIDLE=2 "
                         "LIBISCSI_TCP_KEEPINTVL=1 LIBISCSI_TCP_KEEPCNT=3 qemu-nbd --fork -c "
                         "/dev/nbd0 -f raw "
                         "--cache=none iscsi://{0}/{1}/0 </dev/null >/lab/own/nbd.log 2>&1 && "

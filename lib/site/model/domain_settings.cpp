@@ -40,7 +40,8 @@ std::vector<IscsiTimeout> unsuitable_iscsi_timeouts(const Xml& domain, bool anti
             }
         }
     }
-    std::vector<IscsiTimeout> timeouts{{"LIBISCSI_TCP_USER_TIMEOUT", 2000, 10000},
+    // The user timeout also ends each connection attempt, which adds a second of back-off.
+    std::vector<IscsiTimeout> timeouts{{"LIBISCSI_TCP_USER_TIMEOUT", 5000, 10000},
                                        {"LIBISCSI_TCP_KEEPIDLE", 2, 10},
                                        {"LIBISCSI_TCP_KEEPINTVL", 1, 5},
                                        {"LIBISCSI_TCP_KEEPCNT", 3, 10}};
