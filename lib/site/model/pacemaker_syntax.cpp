@@ -138,6 +138,9 @@ bool same_word(std::string_view name, std::string_view value, std::string_view o
 }
 
 bool satisfies(std::string_view name, std::string_view value, std::string_view wanted) {
+    if (name == "transition-delay") {
+        return true; // only a default: other resources may depend on the administrator's value
+    }
     if (name == "cluster-ipc-limit") {
         const auto limit = parse_integer(value, 0, INT32_MAX);
         const auto least = parse_integer(wanted, 0, INT32_MAX);

@@ -69,6 +69,9 @@ void add_cluster_properties(const Topology& topology, Xml& crm_config) {
          // Guests make the load of their hosts: throttled by it, a cluster that has just lost a
          // host fences and recovers one action after the other (decision 0075).
          {"load-threshold", "1000%"},
+         // After a node failure, CIB updates take 250 ms. A controller that schedules before they
+         // are complete sleeps for a second, often twice (decision 0117).
+         {"transition-delay", "300ms"},
          // The first holds the controller back; the fencer only listens, and needs the second.
          {"batch-limit", large ? "64" : ""},
          {"cluster-ipc-limit", large ? std::to_string(std::bit_ceil(messages)) : ""},

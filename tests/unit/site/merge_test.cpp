@@ -79,6 +79,22 @@ TEST(Merge, raises_the_limit_of_a_daemons_backlog_and_never_lowers_it) {
     }
 }
 
+TEST(Merge, sets_a_transition_delay_only_where_there_is_none) {
+    const Xml wanted = render_cib(example_topology());
+    Xml live = applied();
+    Xml& options = live.child("configuration")->child("crm_config")->children.front();
+    std::erase_if(options.children,
+                  [](const Xml& pair) { return pair.get("name") == "transition-delay"; });
+    EXPECT_THAT(to_text(*merge_cib(live, wanted)),
+                HasSubstr(R"(name="transition-delay" value="300ms")"));
+    Xml& own = options.add({"nvpair", {{"id", "mine"}, {"name", "transition-delay"}}, {}});
+    for (const char* value : {"0", "5s"}) {
+        own.set("value", value);
+        EXPECT_THAT(to_text(*merge_cib(live, wanted)),
+                    HasSubstr(fmt::format(R"(name="transition-delay" value="{}")", value)));
+    }
+}
+
 TEST(Merge, refuses_to_share_a_fencing_level) {
     Topology topology = example_topology();
     topology.nodes[0].power.push_back({"pdu-rz2", "9"}); // two PDUs make a level
