@@ -181,6 +181,7 @@ class Datastores(unittest.TestCase):
         self.assertIn("Read 5 MiB", sh("mkdir /backups && twinsite backup a --to /backups").stdout)
         sh("twinsite snapshot create a before")
         self.addCleanup(sh, "lvremove -y --select origin=one")
+        sh("lvextend -L 40m vg0/one+vm.a+before")  # the restores write more than its default of 20%
         restore = "twinsite restore a --from /backups --yes"
         for line in (f"qemu-io -c 'write 4M 2M' {image} && twinsite snapshot rollback a before --yes",
                      f"echo damaged >{image} && {restore}", f"{restore} --to one/old/b.qcow2 && mv {ONE}/old/b.qcow2 {image}"):
