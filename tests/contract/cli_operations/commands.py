@@ -191,7 +191,8 @@ def check(row: Row) -> None:
         assert row.error in text.stderr and preview["error"]["message"] in text.stderr, text.stderr
         assert code == text.returncode != 0, (code, text.returncode)
         return
-    assert (code, text.returncode) == (0, 0 if immediate or row.command == "balance" else 1), (code, text)
+    assert code == 0, preview
+    assert text.returncode == (0 if immediate or row.command == "balance" else 1), text
     assert text.stdout.count("[DESTRUCTIVE]") == sum(step["destructive"] for step in preview["steps"]), text.stdout
     code, done = as_json(line + " --yes") if row.locks else while_locked(row)
     assert code == int(row.starts) and done["applied"] is True, (code, done.get("error"), done.get("findings"))
