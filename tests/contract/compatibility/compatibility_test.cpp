@@ -72,6 +72,24 @@ TEST_F(Release010, topology_applies_to_its_cib_without_moving_or_restarting_anyt
               "[]\n4\n");
 }
 
+TEST_F(Release010, reprobed_addresses_get_their_service_port_by_a_reload) {
+    // The history that Pacemaker's controller records for a probe of a running resource.
+    EXPECT_EQ(succeeds(R"sh(
+        crm_simulate -x cib.xml -S -q true -u rz1-a -u rz1-b -u rz2-a -u rz2-b -O cib.xml >log
+        crm_simulate -x cib.xml -S -O cib.xml >log
+        cibadmin --modify --xml-text '<cib have-quorum="1"/>'
+        sed -Ei '/id="address_[a-z]*_last_0".*operation="start"/ {
+            s/"start"/"monitor"/; s/_start_0/_monitor_0/; h
+            s/op-digest=("[^"]*")/& op-restart-digest=\1 op-force-restart=" ip cidr_netmask nic "/p
+            g; s/_last_0/_last_failure_0/ }' cib.xml
+        grep -c _last_failure_0 cib.xml
+        twinsite --topology topology.json --output json apply --yes >applied
+        jq -c .movements applied
+        crm_simulate -x cib.xml -R | grep -c Restart || true
+        grep -c 'name="service_port"' cib.xml)sh"),
+              "2\n[]\n0\n2\n");
+}
+
 TEST_F(Release010, unfinished_command_resumes) {
     // It continues with the step that failed, although the topology no longer has the VM.
     EXPECT_THAT(succeeds(R"(
