@@ -178,7 +178,7 @@ void FakeLioTree::add_defaults(const std::string& path) {
         attributes(path, {"enable"});
         attributes(path + "/attrib", {"authentication", "generate_node_acls", "cache_dynamic_acls",
                                       "demo_mode_write_protect"});
-        attributes(path + "/param", {"MaxBurstLength"});
+        attributes(path + "/param", {"FirstBurstLength", "MaxBurstLength"});
         attributes(path + "/auth", secrets);
         for (const char* folder : {"/np", "/lun", "/acls"}) {
             attributes(path + folder, {});

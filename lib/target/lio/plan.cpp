@@ -217,6 +217,7 @@ private:
         attribute("generate_node_acls", open);
         attribute("cache_dynamic_acls", open);
         attribute("demo_mode_write_protect", false);
+        default_burst_lengths();
         for (const auto& [name, value] : wanted_.session_parameters) {
             write(fmt::format("{}/param/{}", group_, name), value,
                   fmt::format("session parameter {}={}", name, value));
@@ -224,6 +225,16 @@ private:
         // With ACLs LIO ignores these, but they let the monitor detect a changed password.
         if (open || wanted_.access) {
             credentials(group_ + "/auth", wanted_.incoming, wanted_.outgoing);
+        }
+    }
+
+    /// Each burst costs a round trip. The first must not exceed the maximum, so an administrator
+    /// who sets one gets LIO's default for the other. The monitor does not require these values.
+    void default_burst_lengths() {
+        if (!wanted_.session_parameters.contains("FirstBurstLength") &&
+            !wanted_.session_parameters.contains("MaxBurstLength")) {
+            write(group_ + "/param/MaxBurstLength", "1048576", "burst lengths");
+            write(group_ + "/param/FirstBurstLength", "262144", "burst lengths");
         }
     }
 

@@ -37,6 +37,16 @@ TEST_F(LioTest, discard_is_enabled_on_thin_devices_unless_it_is_configured) {
     EXPECT_THAT(tree.content(), Contains(HasSubstr("lun3/attrib/emulate_tpu=0")));
 }
 
+TEST_F(LioTest, bursts_are_raised_unless_one_of_them_is_configured) {
+    using ::testing::Contains;
+    ASSERT_TRUE(start());
+    EXPECT_THAT(tree.content(), Contains(HasSubstr("param/FirstBurstLength=262144")));
+    wanted.session_parameters = {{"MaxBurstLength", "65536"}};
+    ASSERT_TRUE(start());
+    EXPECT_THAT(tree.content(), Contains(HasSubstr("param/MaxBurstLength=65536")));
+    EXPECT_THAT(tree.content(), ::testing::Not(Contains(HasSubstr("FirstBurstLength=262144"))));
+}
+
 TEST_F(LioTest, a_thin_device_without_discard_support_is_still_exported) {
     devices.thin = "/dev/drbd1";
     tree.failures["attrib/emulate_tpu"] = ENOSYS;
