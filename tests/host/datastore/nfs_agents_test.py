@@ -188,7 +188,7 @@ class Datastores(unittest.TestCase):
             sh(f"{line} && qemu-img compare {image} /root/expected")
         self.assertIn("as a whole", sh("twinsite backup one --to /backups; twinsite restore one --from /backups", False).stdout)
         self.guest(ONE)
-        self.assertIn("lock", sh(f"! {restore}").stdout)
+        self.assertIn("Is another process using the image", sh(f"! {restore}").stdout)
         self.assertNotIn("twinsite-image", sh("ls /var/tmp; dmsetup ls; losetup").stdout)
 
     def test_the_grace_period_does_not_wait_for_a_lost_host(self):
