@@ -7,7 +7,7 @@ Results = dict[str, dict[str, list[dict[str, float]]]]  # agents, event, round, 
 OF_STOCK_AGENTS = {"guest killed": 1 / 4, "planned move": 1.0, "LUN under load": 1 / 15}
 AFTER_DETECTION = {"compute host": 3.0, "storage host": 4.5}  # seconds
 PARTS_OF_DRAIN = ("LUN under load", "planned move")
-EVENTS = (*OF_STOCK_AGENTS, "drain", *AFTER_DETECTION)
+EVENTS = (*OF_STOCK_AGENTS, *AFTER_DETECTION, "drain")
 
 
 def median_pause(results: Results, agents: str, event: str) -> float:
