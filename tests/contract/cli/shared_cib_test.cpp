@@ -83,6 +83,45 @@ TEST_F(SharedCib, apply_survives_what_the_cluster_itself_notes_meanwhile) {
     EXPECT_THAT(run.out, HasSubstr("applied\nrc 0\nnothing to change\n")) << run.err;
 }
 
+/// The constraint ID is added while undrain makes its plan.
+std::string undrain_during_new_constraint(const std::string& id) {
+    return "export id=" + id + R"sh(
+twinsite drain node rz1-b --yes > /dev/null || exit
+cat > add <<'END'
+cibadmin --create --scope constraints --xml-text \
+    "<rsc_location id='$id' rsc='mirror_red-clone' role='Promoted' node='rz2-a' score='-INFINITY'/>"
+END
+meanwhile 'sh /files/add < /dev/null &> /dev/null'
+twinsite undrain node rz1-b --yes; echo rc $?
+crm_attribute --node rz1-b --name standby --query --quiet --default off
+cibadmin --query | grep -c $id)sh";
+}
+
+TEST_F(SharedCib, undrain_keeps_a_promotion_ban_that_a_mirror_adds_concurrently) {
+    const auto run = script(undrain_during_new_constraint("twinsite-mirror-fence-red"));
+    EXPECT_THAT(run.out, HasSubstr("applied\nrc 0\noff\n1\n")) << run.err;
+}
+
+TEST_F(SharedCib, undrain_refuses_any_other_concurrent_change) {
+    const auto run = script(undrain_during_new_constraint("cli-ban-red"));
+    EXPECT_THAT(run.out, HasSubstr("rc 1\non\n1\n"));
+    EXPECT_THAT(run.err, HasSubstr("configuration changed in the meantime; nothing was changed"));
+}
+
+TEST_F(SharedCib, apply_erases_duplicate_probe_results_from_a_running_cib) {
+    const auto run =
+        script(R"sh(cibadmin --query | sed -E '/id="address_[a-z]*_last_0".*operation="start"/ {
+    s/"start"/"monitor"/; s/_start_0/_monitor_0/; h
+    s/op-digest=("[^"]*")/& op-restart-digest=\1/p
+    g; s/_last_0/_last_failure_0/ }' > now.xml
+cibadmin --replace --xml-file now.xml
+count() { cibadmin --query | grep -c "address_[a-z]*_$1"; }
+count last_failure_0
+edit_topology; twinsite apply --yes | tail -1
+count last_failure_0; count 'last_0.*op-restart-digest')sh");
+    EXPECT_EQ(run.out, "2\napplied\n0\n2\n") << run.err;
+}
+
 TEST_F(SharedCib, apply_says_that_nothing_was_done_when_the_cluster_vanishes) {
     const auto run = script("meanwhile 'kill -9 $(cat /cib-manager.pid); sleep 0.2'\n"
                             "edit_topology; twinsite --output json apply --yes; echo rc $?");
