@@ -1,5 +1,6 @@
 #include "agents/mirror/caretaker.hpp"
 
+#include "agents/mirror/failover_window.hpp"
 #include "agents/mirror/fence_review.hpp"
 #include "agents/mirror/files.hpp"
 #include "agents/mirror/promotion_ban.hpp"
@@ -286,9 +287,10 @@ std::string LocalCaretaker::split_brain_warning(const Memory& memory, const Obse
     if (recorded) {
         return show_split_brain(*memory.split_brain, memory, seen, deadline);
     }
+    const bool publishes = memory.loss_accepted || !is_failing_over(seen);
     const auto look = was_just_promoted(memory, seen, now_())
                           ? SplitWatch::Finding{}
-                          : split_watch_.look(seen, now_(), deadline);
+                          : split_watch_.look(seen, now_(), deadline, publishes);
     if (look.peer_is_ahead && !memory.peer_is_ahead) {
         log::warning("{}: the peer has newer data", resource_);
         remember([](Memory& changed) { changed.peer_is_ahead = true; }, deadline);
@@ -393,6 +395,11 @@ bool LocalCaretaker::awaits_fencing(const Observation& seen, const Deadline& dea
     return is_on_its_own(seen) && arbitration_.in_charge() &&
            doubt(memory_.load(), resource_).empty() &&
            arbitration_.awaits_fencing(deadline.within(clock_, timeout));
+}
+
+bool LocalCaretaker::is_failing_over(const Observation& seen) const {
+    const auto record = read_record(folders_.run, resource_);
+    return record && in_failover_window(seen, *record, arbitration_.in_charge(), clock_.now());
 }
 
 /// By the witness's word, or because only the link is lost: nobody has left the cluster since the

@@ -48,6 +48,8 @@ public:
     virtual bool awaits_fencing(const Observation& /*seen*/, const Deadline& /*deadline*/) {
         return false;
     }
+    /// See in_failover_window().
+    [[nodiscard]] virtual bool is_failing_over(const Observation& /*seen*/) const { return false; }
     /// What a copy with several peers has to see to before the kernel is told to promote it.
     /// FORCED: by an operator's word.
     virtual Status prepare_promotion(const Observation& /*seen*/, bool /*forced*/,
@@ -116,6 +118,7 @@ public:
     [[nodiscard]] bool hold_may_pass(const Observation& seen) const override;
     [[nodiscard]] bool hold_is_undecided() const override { return undecided_; }
     bool awaits_fencing(const Observation& seen, const Deadline& deadline) override;
+    [[nodiscard]] bool is_failing_over(const Observation& seen) const override;
     Status prepare_promotion(const Observation& seen, bool forced,
                              const Deadline& deadline) override;
     void withdraw(const Deadline& deadline) override;

@@ -164,7 +164,9 @@ Outcome MirrorAgent::monitor(bool recurring, bool recorded) {
     const Assessment now = judge(*seen);
     // Without a promotable replica, Pacemaker would stop the LUN's VMs instead of failing over.
     const bool held = now.score <= never && plain.score > never;
-    if (!recurring || !held || !adapters_.caretaker.awaits_fencing(*seen, deadline_)) {
+    if (recurring && !held && adapters_.caretaker.is_failing_over(*seen)) {
+        publish_before_takeover(*seen, now);
+    } else if (!recurring || !held || !adapters_.caretaker.awaits_fencing(*seen, deadline_)) {
         publish(now);
     }
     warnings.push_back(seen->detour);
@@ -481,19 +483,22 @@ Outcome MirrorAgent::notify(std::string_view type, std::string_view operation) {
 
 // Lowering the score would abort the transition, and so would the promotion by raising it again.
 // The difference only ranks replicas, and no other one is left.
+void MirrorAgent::publish_before_takeover(const Observation& seen, const Assessment& now) {
+    const bool only_candidate = seen.peers.size() == 1 && !is_stale_copy(seen) && now.score > 0 &&
+                                now.score == settings_.scores.peer_unknown;
+    if (!only_candidate ||
+        !adapters_.score.is_published(score_text(settings_.scores.good),
+                                      deadline_.within(adapters_.clock, score_query_timeout))) {
+        publish(now);
+    }
+}
+
 Outcome MirrorAgent::notify_before_takeover() {
     const auto seen = look();
     if (!seen) {
         log::warning("{}", seen.error().message);
     } else if (seen->configured) {
-        const Assessment now = judge(*seen);
-        const bool only_candidate = seen->peers.size() == 1 && !is_stale_copy(*seen) &&
-                                    now.score > 0 && now.score == settings_.scores.peer_unknown;
-        if (!only_candidate ||
-            !adapters_.score.is_published(score_text(settings_.scores.good),
-                                          deadline_.within(adapters_.clock, score_query_timeout))) {
-            publish(now);
-        }
+        publish_before_takeover(*seen, judge(*seen));
     }
     return Outcome::ok();
 }

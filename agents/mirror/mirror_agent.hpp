@@ -73,6 +73,7 @@ private:
     Assessment judge(const Observation& seen);
     void publish(const Assessment& assessment);
     void publish_now();
+    void publish_before_takeover(const Observation& seen, const Assessment& now);
     /// The peer has stopped, and the same transition promotes this replica.
     ocf::Outcome notify_before_takeover();
     /// What is seen, after a moment where the kernel is still making up its mind.

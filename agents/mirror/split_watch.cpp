@@ -123,9 +123,9 @@ void SplitWatch::tell(const std::string& name, Note& note, const std::string& ge
 }
 
 SplitWatch::Finding SplitWatch::look(const Observation& seen, UnixTime now,
-                                     const Deadline& deadline) {
+                                     const Deadline& deadline, bool publishes) {
     if (!has_several_peers(seen)) {
-        return look_at_pair(resource_, seen, now, deadline);
+        return look_at_pair(resource_, seen, now, deadline, publishes);
     }
     Finding all;
     for (const Peer& peer : seen.peers) {
@@ -134,7 +134,8 @@ SplitWatch::Finding SplitWatch::look(const Observation& seen, UnixTime now,
             withdraw_pair(name, deadline);
             continue;
         }
-        const Finding one = look_at_pair(name, pair_with(seen, peer.name), now, deadline);
+        const Finding one =
+            look_at_pair(name, pair_with(seen, peer.name), now, deadline, publishes);
         all.peer_is_ahead = all.peer_is_ahead || one.peer_is_ahead;
         if (one.split_brain) {
             all.split_brain = one.split_brain;
@@ -144,7 +145,8 @@ SplitWatch::Finding SplitWatch::look(const Observation& seen, UnixTime now,
 }
 
 SplitWatch::Finding SplitWatch::look_at_pair(const std::string& name, const Observation& seen,
-                                             UnixTime now, const Deadline& deadline) {
+                                             UnixTime now, const Deadline& deadline,
+                                             bool publishes) {
     const bool has_disk =
         std::any_of(seen.volumes.begin(), seen.volumes.end(),
                     [](const Volume& volume) { return volume.disk > Disk::failed; });
@@ -152,7 +154,7 @@ SplitWatch::Finding SplitWatch::look_at_pair(const std::string& name, const Obse
         return {};
     }
     Note note = read(name);
-    const std::string key = key_of(seen);
+    const std::string key = key_of(seen) + (publishes ? "" : "/unpublished");
     const UnixTime age = now - note.looked;
     if (key == note.key && age >= 0 && age < look_interval) {
         return {};
@@ -164,7 +166,12 @@ SplitWatch::Finding SplitWatch::look_at_pair(const std::string& name, const Obse
         log::info("{}: {}", resource_, ours.error().message);
         return {};
     }
-    tell(name, note, *generation, now, deadline);
+    if (publishes) {
+        tell(name, note, *generation, now, deadline);
+    } else {
+        note.told = 0;
+        note.generation = *generation;
+    }
     const auto shown = shown_generations(name, runner_, deadline.within(clock_, timeout));
     note.key = key;
     note.looked = now;

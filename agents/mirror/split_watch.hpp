@@ -47,8 +47,9 @@ public:
         std::optional<SplitBrain> split_brain{};
         bool peer_is_ahead = false; ///< only the peer has
     };
-    /// For a side that has lost a peer.
-    Finding look(const Observation& seen, UnixTime now, const Deadline& deadline);
+    /// For a side that has lost a peer. Unless it PUBLISHES, it only reads the peer's generations.
+    Finding look(const Observation& seen, UnixTime now, const Deadline& deadline,
+                 bool publishes = true);
     /// There is a connection, or the mirror is stopped. Costs nothing when nothing was told.
     void withdraw(const Deadline& deadline);
 
@@ -66,7 +67,7 @@ private:
     void tell(const std::string& name, Note& note, const std::string& generation, UnixTime now,
               const Deadline& deadline);
     Finding look_at_pair(const std::string& name, const Observation& seen, UnixTime now,
-                         const Deadline& deadline);
+                         const Deadline& deadline, bool publishes);
     void withdraw_pair(const std::string& name, const Deadline& deadline);
 
     std::string resource_;

@@ -40,6 +40,7 @@ public:
     std::string refusal;
     std::string held;
     bool accepted = false;
+    bool failing_over = false;
     std::vector<std::string> notes;
 
     std::vector<std::string> look_after(const Observation& /*seen*/, const Assessment& /*now*/,
@@ -55,6 +56,9 @@ public:
         notes.emplace_back(to_string(role));
     }
     bool loss_is_accepted(const Deadline& /*deadline*/) override { return accepted; }
+    [[nodiscard]] bool is_failing_over(const Observation& /*seen*/) const override {
+        return failing_over;
+    }
     std::string take_refusal() override { return refusal; }
     void note_options(const Options& options) override { noted = options; }
     [[nodiscard]] bool knows_options(const Observation&) const override {

@@ -352,6 +352,19 @@ TEST_F(MirrorTakeover, keeps_the_score_until_the_promotion_or_the_next_monitor) 
     EXPECT_EQ(score.published.back(), "1000");
 }
 
+TEST_F(MirrorTakeover, monitors_keep_the_score_during_a_failover_unless_promotion_is_refused) {
+    caretaker.failing_over = true;
+    score.published = {"10000"};
+    agent().monitor(true);
+    EXPECT_EQ(score.published.back(), "10000");
+    caretaker.held = "the peer has newer data";
+    agent().monitor(true);
+    EXPECT_EQ(score.published.back(), "-INFINITY");
+    caretaker.held.clear();
+    agent().monitor(true);
+    EXPECT_EQ(score.published.back(), "1000");
+}
+
 TEST_F(MirrorTakeover, lowers_the_score_unless_this_node_is_being_promoted) {
     EXPECT_EQ(score_after("10000", " "), "1000");
     EXPECT_EQ(score_after("10000", "rz1-a"), "1000");

@@ -1,5 +1,6 @@
 // A split brain that DRBD's handler did not report, seen from both sides of one cluster.
 #include "agents/mirror/caretaker.hpp"
+#include "agents/mirror/failover_window.hpp"
 #include "tests/support/fake_clock.hpp"
 #include "tests/support/scratch_directory.hpp"
 #include "tests/unit/mirror/fake_mirror.hpp"
@@ -79,6 +80,14 @@ private:
     Attributes& attributes_;
 };
 
+quorum::Ring ring_of(std::uint32_t nodes, std::vector<std::uint32_t> joined = {}) {
+    quorum::Ring ring{.expected = 4, .joined = std::move(joined), .agreed = true};
+    for (std::uint32_t node = 1; node <= nodes; ++node) {
+        ring.members.push_back({node});
+    }
+    return ring;
+}
+
 class Side {
 public:
     Side(const std::string& name, const char* generation, Attributes& attributes,
@@ -99,6 +108,16 @@ public:
     }
     [[nodiscard]] Memory memory() {
         return MemoryFile(folders().state, folders().run, "red").load().value();
+    }
+    /// All four nodes were members at the last contact, AGO. These memberships followed.
+    void lost_peer(Milliseconds ago, const std::vector<quorum::Ring>& rings) {
+        clock.pause(ago);
+        PeerRecord record{.contact = Contact{.seen = clock.now() - ago, .peer = Role::secondary}};
+        record.members.take(ring_of(4), record.contact->seen);
+        for (const quorum::Ring& ring : rings) {
+            record.members.take(ring, clock.now(), true);
+        }
+        static_cast<void>(scratch.write("run/red.peer", text_of(record)));
     }
     void reboot() { std::filesystem::remove_all(folders().run); }
 
@@ -221,6 +240,38 @@ TEST_F(SplitWatching, the_first_monitor_after_a_takeover_does_not_abort_the_tran
     now += 9;
     away.look(apart(Role::primary));
     EXPECT_EQ(attributes["rz2-a/mirror-generation-red"], away_alone);
+}
+
+TEST_F(SplitWatching, the_generation_is_withheld_only_while_a_majority_recovers_from_a_lost_node) {
+    const auto publishes = [&](Milliseconds ago, const std::vector<quorum::Ring>& rings,
+                               Connection connection = Connection::connecting) {
+        attributes.clear();
+        home.lost_peer(ago, rings);
+        home.look(apart(Role::primary, connection));
+        return attributes.contains("rz1-a/mirror-generation-red");
+    };
+    constexpr Milliseconds recently{10'000};
+    const std::map<std::string, std::vector<quorum::Ring>> others{
+        {"only the link failed", {ring_of(4)}},
+        {"no majority", {ring_of(2)}},
+        {"the node returned", {ring_of(3), ring_of(4, {4})}},
+        {"the membership is unknown", {}}};
+    for (const auto& [name, rings] : others) {
+        EXPECT_FALSE(publishes(recently, {ring_of(3)}));
+        EXPECT_TRUE(publishes(recently, rings)) << name;
+    }
+    EXPECT_FALSE(publishes(failover_window - recently, {ring_of(3)}));
+    EXPECT_TRUE(publishes(failover_window, {ring_of(3)}));
+    EXPECT_FALSE(publishes(recently, {ring_of(3)}));
+    EXPECT_TRUE(publishes(recently, {ring_of(3)}, Connection::stand_alone));
+}
+
+TEST_F(SplitWatching, a_replica_that_withholds_its_generation_still_reads_that_of_its_peer) {
+    home.look(apart(Role::primary, Connection::connecting, 8));
+    away.lost_peer(Milliseconds(10'000), {ring_of(3)});
+    away.look(apart(Role::secondary));
+    EXPECT_FALSE(attributes.contains("rz2-a/mirror-generation-red"));
+    EXPECT_THAT(away.held_back(apart(Role::secondary)), HasSubstr("the peer has newer data"));
 }
 
 TEST_F(SplitWatching, generations_are_shown_while_apart_and_cost_nothing_while_nothing_changes) {
