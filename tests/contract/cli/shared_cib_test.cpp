@@ -87,6 +87,8 @@ TEST_F(SharedCib, apply_survives_what_the_cluster_itself_notes_meanwhile) {
 std::string undrain_during_new_constraint(const std::string& id) {
     return "export id=" + id + R"sh(
 twinsite drain node rz1-b --yes > /dev/null || exit
+crm_simulate --live-check --simulate --save-output drained.xml > /dev/null
+cibadmin --replace --xml-file drained.xml || exit
 cat > add <<'END'
 cibadmin --create --scope constraints --xml-text \
     "<rsc_location id='$id' rsc='mirror_red-clone' role='Promoted' node='rz2-a' score='-INFINITY'/>"
