@@ -19,7 +19,8 @@ def add_luns(topology: Any, total: int) -> None:
     for index in range(len(templates), total):
         name = f"idle{index}"
         lun = topology["luns"][name] = copy.deepcopy(templates[index % len(templates)])
-        lun["mirror"].update(nodes=dict.fromkeys(lun["mirror"]["nodes"], device_of(index)), device=f"/dev/drbd{index}", port=7789 + index)
+        lun["mirror"]["nodes"] = dict.fromkeys(lun["mirror"]["nodes"], device_of(index))
+        lun["mirror"].update(device=f"/dev/drbd{index}", port=7789 + index)
         lun["target"]["iqn"] = f"iqn.2026-11.com.example:{name}"
         lun["address"]["ip"] = f"10.77.2.{101 + index}"
 

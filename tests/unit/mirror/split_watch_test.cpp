@@ -111,9 +111,9 @@ public:
     }
     /// All four nodes were members at the last contact, AGO. These memberships followed.
     void lost_peer(Milliseconds ago, const std::vector<quorum::Ring>& rings) {
-        clock.pause(ago);
+        clock.pause(ago + failover_window);
         PeerRecord record{.contact = Contact{.seen = clock.now() - ago, .peer = Role::secondary}};
-        record.members.take(ring_of(4), record.contact->seen);
+        record.members.take(ring_of(4), record.contact->seen - failover_window);
         for (const quorum::Ring& ring : rings) {
             record.members.take(ring, clock.now(), true);
         }
@@ -262,7 +262,7 @@ TEST_F(SplitWatching, the_generation_is_withheld_only_while_a_majority_recovers_
     }
     EXPECT_FALSE(publishes(failover_window - recently, {ring_of(3)}));
     EXPECT_TRUE(publishes(failover_window, {ring_of(3)}));
-    EXPECT_FALSE(publishes(recently, {ring_of(3)}));
+    EXPECT_FALSE(publishes(Milliseconds(0), {ring_of(3)})) << "Corosync detected it first";
     EXPECT_TRUE(publishes(recently, {ring_of(3)}, Connection::stand_alone));
 }
 
