@@ -189,6 +189,7 @@ void LocalCaretaker::remember(const std::function<void(Memory&)>& change,
 std::vector<std::string> LocalCaretaker::look_after(const Observation& seen, const Assessment& now,
                                                     const Deadline& deadline) {
     trouble_ = Trouble::other;
+    failing_over_ = peer_has_just_left(seen, deadline);
     const Options options = noted_options();
     std::vector<std::string> warnings{
         pool_warning(options, seen, deadline), behind_warning(options, seen, deadline),
@@ -287,7 +288,7 @@ std::string LocalCaretaker::split_brain_warning(const Memory& memory, const Obse
     if (recorded) {
         return show_split_brain(*memory.split_brain, memory, seen, deadline);
     }
-    const bool publishes = memory.loss_accepted || !is_failing_over(seen);
+    const bool publishes = memory.loss_accepted || !failing_over_;
     const auto look = was_just_promoted(memory, seen, now_())
                           ? SplitWatch::Finding{}
                           : split_watch_.look(seen, now_(), deadline, publishes);
@@ -397,9 +398,13 @@ bool LocalCaretaker::awaits_fencing(const Observation& seen, const Deadline& dea
            arbitration_.awaits_fencing(deadline.within(clock_, timeout));
 }
 
-bool LocalCaretaker::is_failing_over(const Observation& seen) const {
+/// DRBD 8.4 does not name the peer, but every running replica sets the link attribute.
+bool LocalCaretaker::peer_has_just_left(const Observation& seen, const Deadline& deadline) {
     const auto record = read_record(folders_.run, resource_);
-    return record && in_failover_window(seen, *record, arbitration_.in_charge(), clock_.now());
+    return record && in_failover_window(seen, *record, arbitration_.in_charge(), clock_.now()) &&
+           !attrd::NodeAttribute(link_attribute(resource_), runner_)
+                .is_set_on_another_node(deadline.within(clock_, timeout))
+                .value_or(true);
 }
 
 /// By the witness's word, or because only the link is lost: nobody has left the cluster since the

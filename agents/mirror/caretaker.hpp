@@ -48,8 +48,8 @@ public:
     virtual bool awaits_fencing(const Observation& /*seen*/, const Deadline& /*deadline*/) {
         return false;
     }
-    /// See in_failover_window().
-    [[nodiscard]] virtual bool is_failing_over(const Observation& /*seen*/) const { return false; }
+    /// look_after() found that the peer's node has left; see in_failover_window().
+    [[nodiscard]] virtual bool is_failing_over() const { return false; }
     /// What a copy with several peers has to see to before the kernel is told to promote it.
     /// FORCED: by an operator's word.
     virtual Status prepare_promotion(const Observation& /*seen*/, bool /*forced*/,
@@ -118,7 +118,7 @@ public:
     [[nodiscard]] bool hold_may_pass(const Observation& seen) const override;
     [[nodiscard]] bool hold_is_undecided() const override { return undecided_; }
     bool awaits_fencing(const Observation& seen, const Deadline& deadline) override;
-    [[nodiscard]] bool is_failing_over(const Observation& seen) const override;
+    [[nodiscard]] bool is_failing_over() const override { return failing_over_; }
     Status prepare_promotion(const Observation& seen, bool forced,
                              const Deadline& deadline) override;
     void withdraw(const Deadline& deadline) override;
@@ -131,6 +131,7 @@ public:
 private:
     enum class Trouble { other, split_brain, suspended_io };
 
+    bool peer_has_just_left(const Observation& seen, const Deadline& deadline);
     std::string split_brain_warning(const Memory& memory, const Observation& seen,
                                     const Deadline& deadline);
     std::string show_split_brain(SplitBrain split, const Memory& memory, const Observation& seen,
@@ -165,6 +166,7 @@ private:
     ShownFacts facts_;
     Arbitration arbitration_;
     bool undecided_ = false;
+    bool failing_over_ = false;
     Trouble trouble_ = Trouble::other; ///< the worst that look_after() found last
 };
 

@@ -164,7 +164,7 @@ Outcome MirrorAgent::monitor(bool recurring, bool recorded) {
     const Assessment now = judge(*seen);
     // Without a promotable replica, Pacemaker would stop the LUN's VMs instead of failing over.
     const bool held = now.score <= never && plain.score > never;
-    if (recurring && !held && adapters_.caretaker.is_failing_over(*seen)) {
+    if (recurring && !held && adapters_.caretaker.is_failing_over()) {
         publish_before_takeover(*seen, now);
     } else if (!recurring || !held || !adapters_.caretaker.awaits_fencing(*seen, deadline_)) {
         publish(now);

@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 #include <sys/utsname.h>
 
+#include <algorithm>
 #include <cstdlib>
 #include <utility>
 #include <vector>
@@ -66,6 +67,13 @@ Result<std::string> NodeAttribute::get(const Deadline& deadline) {
         }
     }
     return fail(ErrorKind::not_found, fmt::format("{} has no value", name_));
+}
+
+Result<bool> NodeAttribute::is_set_on_another_node(const Deadline& deadline) {
+    const Values values = TRY(values_of(name_, runner_, deadline));
+    const std::string node = to_lower(node_.empty() ? local_node() : node_);
+    return std::ranges::any_of(values,
+                               [&](const auto& each) { return to_lower(each.first) != node; });
 }
 
 Result<Values> values_of(const std::string& name, process::CommandRunner& runner,

@@ -33,6 +33,8 @@ public:
     Status remove(const Deadline& deadline);
     /// On this node. Error not_found as well, when it has no value.
     Result<std::string> get(const Deadline& deadline);
+    /// pacemaker-attrd forgets the values of a node that leaves the partition.
+    Result<bool> is_set_on_another_node(const Deadline& deadline);
 
 private:
     std::string name_;

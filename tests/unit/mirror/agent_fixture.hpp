@@ -56,9 +56,7 @@ public:
         notes.emplace_back(to_string(role));
     }
     bool loss_is_accepted(const Deadline& /*deadline*/) override { return accepted; }
-    [[nodiscard]] bool is_failing_over(const Observation& /*seen*/) const override {
-        return failing_over;
-    }
+    [[nodiscard]] bool is_failing_over() const override { return failing_over; }
     std::string take_refusal() override { return refusal; }
     void note_options(const Options& options) override { noted = options; }
     [[nodiscard]] bool knows_options(const Observation&) const override {

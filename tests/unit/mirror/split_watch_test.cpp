@@ -10,6 +10,7 @@
 #include <fmt/format.h>
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
+#include <sys/utsname.h>
 
 #include <map>
 
@@ -42,6 +43,7 @@ public:
         , attributes_(attributes) {}
 
     std::string generation;
+    process::Output link_attributes{0, "", ""};
     std::vector<std::string> asked;
 
     Result<process::Output> run(const process::Command& command,
@@ -57,6 +59,9 @@ public:
                                    key.substr(key.find('/') + 1), value);
             }
             return process::Output{0, out, ""};
+        }
+        if (command.text().ends_with("--query --all --name=mirror-link-red")) {
+            return link_attributes;
         }
         return attribute(command.argv);
     }
@@ -264,6 +269,38 @@ TEST_F(SplitWatching, the_generation_is_withheld_only_while_a_majority_recovers_
     EXPECT_TRUE(publishes(failover_window, {ring_of(3)}));
     EXPECT_FALSE(publishes(Milliseconds(0), {ring_of(3)})) << "Corosync detected it first";
     EXPECT_TRUE(publishes(recently, {ring_of(3)}, Connection::stand_alone));
+}
+
+TEST_F(SplitWatching, the_generation_is_published_unless_the_lost_node_is_known_to_be_the_peer) {
+    const auto publishes = [&](const process::Output& link_attributes) {
+        attributes.clear();
+        home.reboot();
+        home.node.link_attributes = link_attributes;
+        home.lost_peer(Milliseconds(10'000), {ring_of(3)});
+        home.look(apart(Role::primary));
+        return attributes.contains("rz1-a/mirror-generation-red");
+    };
+    const auto on = [](const char* node) {
+        return fmt::format("name=\"mirror-link-red\" host=\"{}\" value=\"lost\"\n", node);
+    };
+    utsname local{};
+    ASSERT_EQ(::uname(&local), 0);
+    EXPECT_FALSE(publishes({0, on(local.nodename), ""}));
+    EXPECT_TRUE(publishes({0, on(local.nodename) + on("rz2-a"), ""}));
+    EXPECT_TRUE(publishes({0, on("rz2-a"), ""}));
+    EXPECT_TRUE(publishes({102, "", "Could not connect to attrd"}));
+}
+
+TEST(FailoverWindow, needs_no_majority_under_the_arbitrated_policy) {
+    const TimePoint lost = TimePoint{} + failover_window;
+    const TimePoint now = lost + Milliseconds(2000);
+    PeerRecord record{.contact = Contact{.seen = lost}};
+    record.members.take(ring_of(4), TimePoint{});
+    record.members.take(ring_of(4), now, true);
+    EXPECT_FALSE(in_failover_window(apart(Role::primary), record, true, now));
+    record.members.take(ring_of(2), now);
+    EXPECT_TRUE(in_failover_window(apart(Role::primary), record, true, now));
+    EXPECT_FALSE(in_failover_window(apart(Role::primary), record, false, now));
 }
 
 TEST_F(SplitWatching, a_replica_that_withholds_its_generation_still_reads_that_of_its_peer) {
