@@ -398,6 +398,11 @@ bool LocalCaretaker::awaits_fencing(const Observation& seen, const Deadline& dea
            arbitration_.awaits_fencing(deadline.within(clock_, timeout));
 }
 
+bool LocalCaretaker::awaits_membership(const Observation& seen) const {
+    const auto record = read_record(folders_.run, resource_);
+    return record && membership_is_pending(seen, *record, clock_.now());
+}
+
 /// DRBD 8.4 does not name the peer, but every running replica sets the link attribute.
 bool LocalCaretaker::peer_has_just_left(const Observation& seen, const Deadline& deadline) {
     const auto record = read_record(folders_.run, resource_);

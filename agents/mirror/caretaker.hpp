@@ -48,6 +48,10 @@ public:
     virtual bool awaits_fencing(const Observation& /*seen*/, const Deadline& /*deadline*/) {
         return false;
     }
+    /// See membership_is_pending().
+    [[nodiscard]] virtual bool awaits_membership(const Observation& /*seen*/) const {
+        return false;
+    }
     /// look_after() found that the peer's node has left; see in_failover_window().
     [[nodiscard]] virtual bool is_failing_over() const { return false; }
     /// What a copy with several peers has to see to before the kernel is told to promote it.
@@ -118,6 +122,7 @@ public:
     [[nodiscard]] bool hold_may_pass(const Observation& seen) const override;
     [[nodiscard]] bool hold_is_undecided() const override { return undecided_; }
     bool awaits_fencing(const Observation& seen, const Deadline& deadline) override;
+    [[nodiscard]] bool awaits_membership(const Observation& seen) const override;
     [[nodiscard]] bool is_failing_over() const override { return failing_over_; }
     Status prepare_promotion(const Observation& seen, bool forced,
                              const Deadline& deadline) override;

@@ -15,4 +15,8 @@ inline constexpr Milliseconds failover_window{120'000};
 bool in_failover_window(const Observation& seen, const PeerRecord& record, bool arbitrated,
                         TimePoint now);
 
+/// DRBD detects a failed node a second or two before Corosync. In between, a monitor cannot tell
+/// it from a failed link, and would report a score or suspended I/O that the next one retracts.
+bool membership_is_pending(const Observation& seen, const PeerRecord& record, TimePoint now);
+
 } // namespace twinsite::mirror

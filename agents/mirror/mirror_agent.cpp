@@ -144,8 +144,19 @@ Result<Observation> MirrorAgent::look() {
     return seen;
 }
 
+Result<Observation> MirrorAgent::look_once_membership_is_known() {
+    Observation seen = TRY(look());
+    const auto is_known = [&] { return !adapters_.caretaker.awaits_membership(seen); };
+    if (is_known()) {
+        return seen;
+    }
+    Clock& clock = adapters_.clock;
+    poll_until(clock, deadline_.within(clock, deadline_.left(clock) / 4), look_again, is_known);
+    return look();
+}
+
 Outcome MirrorAgent::monitor(bool recurring, bool recorded) {
-    const auto seen = look();
+    const auto seen = recurring ? look_once_membership_is_known() : look();
     if (!seen) {
         return Outcome::of(seen.error());
     }

@@ -78,6 +78,8 @@ private:
     ocf::Outcome notify_before_takeover();
     /// What is seen, after a moment where the kernel is still making up its mind.
     Result<Observation> look();
+    /// Waits for at most a quarter of the action's timeout.
+    Result<Observation> look_once_membership_is_known();
     [[nodiscard]] Error explain_refusal(const Error& error, const Observation& seen,
                                         const Change& change) const;
 

@@ -41,6 +41,7 @@ public:
     std::string held;
     bool accepted = false;
     bool failing_over = false;
+    std::function<bool()> membership_pending = [] { return false; };
     std::vector<std::string> notes;
 
     std::vector<std::string> look_after(const Observation& /*seen*/, const Assessment& /*now*/,
@@ -56,6 +57,9 @@ public:
         notes.emplace_back(to_string(role));
     }
     bool loss_is_accepted(const Deadline& /*deadline*/) override { return accepted; }
+    [[nodiscard]] bool awaits_membership(const Observation& /*seen*/) const override {
+        return membership_pending();
+    }
     [[nodiscard]] bool is_failing_over() const override { return failing_over; }
     std::string take_refusal() override { return refusal; }
     void note_options(const Options& options) override { noted = options; }

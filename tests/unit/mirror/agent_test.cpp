@@ -365,6 +365,27 @@ TEST_F(MirrorTakeover, monitors_keep_the_score_during_a_failover_unless_promotio
     EXPECT_EQ(score.published.back(), "1000");
 }
 
+TEST_F(MirrorTakeover, a_monitor_waits_for_corosync_before_it_lowers_the_score) {
+    caretaker.membership_pending = [&] {
+        caretaker.failing_over = elapsed() >= Milliseconds(2000);
+        return !caretaker.failing_over;
+    };
+    score.published = {"10000"};
+    agent().monitor(true);
+    EXPECT_EQ(score.published.back(), "10000");
+    EXPECT_EQ(elapsed(), Milliseconds(2000));
+}
+
+TEST_F(MirrorTakeover, only_recurring_monitors_wait_for_corosync_and_within_their_timeout) {
+    caretaker.membership_pending = [] { return true; };
+    agent().monitor(false);
+    EXPECT_EQ(elapsed(), Milliseconds(0));
+    score.published = {"10000"};
+    agent(Milliseconds(8000)).monitor(true);
+    EXPECT_EQ(score.published.back(), "1000");
+    EXPECT_EQ(elapsed(), Milliseconds(2000));
+}
+
 TEST_F(MirrorTakeover, lowers_the_score_unless_this_node_is_being_promoted) {
     EXPECT_EQ(score_after("10000", " "), "1000");
     EXPECT_EQ(score_after("10000", "rz1-a"), "1000");

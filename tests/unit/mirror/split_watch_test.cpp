@@ -303,6 +303,30 @@ TEST(FailoverWindow, needs_no_majority_under_the_arbitrated_policy) {
     EXPECT_FALSE(in_failover_window(apart(Role::primary), record, false, now));
 }
 
+TEST(FailoverWindow, the_membership_is_pending_briefly_after_an_unplanned_loss) {
+    // Milliseconds since the last contact.
+    const auto pending = [](const Observation& seen, Role peer, int now, int node_left = 0) {
+        const TimePoint lost = TimePoint{} + failover_window;
+        PeerRecord record{.contact = Contact{.seen = lost, .peer = peer}};
+        record.members.take(ring_of(4), TimePoint{});
+        for (const int at : {node_left, now}) {
+            record.members.take(ring_of(node_left > 0 ? 3 : 4), lost + Milliseconds(at), true);
+        }
+        return membership_is_pending(seen, record, lost + Milliseconds(now));
+    };
+    const Observation secondary = apart(Role::secondary);
+    EXPECT_TRUE(pending(secondary, Role::primary, 4999));
+    EXPECT_FALSE(pending(secondary, Role::primary, 5000)) << "only the link failed";
+    EXPECT_TRUE(pending(secondary, Role::primary, 2499, 1500));
+    EXPECT_FALSE(pending(secondary, Role::primary, 2500, 1500));
+    EXPECT_FALSE(pending(secondary, Role::secondary, 100)) << "a planned stop";
+    EXPECT_FALSE(pending(testing::FakeMirror::connected(), Role::primary, 100));
+    Observation primary = apart(Role::primary);
+    EXPECT_FALSE(pending(primary, Role::secondary, 100));
+    primary.suspended = "fencing";
+    EXPECT_TRUE(pending(primary, Role::secondary, 100));
+}
+
 TEST_F(SplitWatching, a_replica_that_withholds_its_generation_still_reads_that_of_its_peer) {
     home.look(apart(Role::primary, Connection::connecting, 8));
     away.lost_peer(Milliseconds(10'000), {ring_of(3)});
