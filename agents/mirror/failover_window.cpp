@@ -21,8 +21,9 @@ struct Loss {
 /// Empty unless the only peer was lost WITHIN that time, and the memberships since are known.
 std::optional<Loss> recent_loss(const Observation& seen, const PeerRecord& record,
                                 Milliseconds within, TimePoint now) {
-    if (seen.peers.size() != 1 || seen.peers.front().connection != Connection::connecting ||
-        !record.contact || now - record.contact->seen >= within) {
+    if (seen.peers.size() != 1 || is_connected(seen) ||
+        seen.peers.front().connection == Connection::stand_alone || !record.contact ||
+        now - record.contact->seen >= within) {
         return std::nullopt;
     }
     // On a busy host, the link watcher can learn of the loss after Corosync.

@@ -7,6 +7,8 @@
 
 #include <gtest/gtest.h>
 
+#include <functional>
+
 namespace twinsite::mirror::agent_test {
 
 class FakeScore final : public PromotionScore {

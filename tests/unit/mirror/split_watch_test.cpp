@@ -321,7 +321,7 @@ TEST(FailoverWindow, the_membership_is_pending_briefly_after_an_unplanned_loss) 
     EXPECT_FALSE(pending(secondary, Role::primary, 2500, 1500));
     EXPECT_FALSE(pending(secondary, Role::secondary, 100)) << "a planned stop";
     EXPECT_FALSE(pending(testing::FakeMirror::connected(), Role::primary, 100));
-    Observation primary = apart(Role::primary);
+    Observation primary = apart(Role::primary, Connection::network_failure);
     EXPECT_FALSE(pending(primary, Role::secondary, 100));
     primary.suspended = "fencing";
     EXPECT_TRUE(pending(primary, Role::secondary, 100));
