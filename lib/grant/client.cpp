@@ -100,6 +100,7 @@ Result<Reply> ask_active_host(const Endpoint& endpoint, const Request& request,
             continue;
         }
         if (reply && request.verb != Verb::list && request.verb != Verb::verify) {
+            pending.clear(); // each unused connection occupies a server thread
             std::erase(hosts, next->host);
             update_standby(hosts, endpoint, key, limit);
         }

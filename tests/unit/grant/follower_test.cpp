@@ -11,6 +11,7 @@
 #include <poll.h>
 
 #include <atomic>
+#include <functional>
 #include <thread>
 
 namespace twinsite::grant {
@@ -37,13 +38,15 @@ protected:
         endpoint.port = ntohs(address.sin_port);
     }
 
-    std::jthread serve_at(const char* address, Responder& responder) {
+    std::jthread serve_at(
+        const char* address, Responder& responder,
+        const std::function<bool()>& ready = [] { return true; }) {
         return std::jthread(
-            [this, &responder,
+            [this, &responder, ready,
              listener = listen_on(address, endpoint.port).value()](const std::stop_token& stop) {
                 pollfd waiting{.fd = listener.get(), .events = POLLIN, .revents = 0};
                 while (!stop.stop_requested()) {
-                    if (::poll(&waiting, 1, 10) > 0) {
+                    if (::poll(&waiting, 1, 10) > 0 && ready()) {
                         const FileDescriptor connection(::accept(listener.get(), nullptr, nullptr));
                         static_cast<void>(
                             serve_connection({responder, endpoint.iqn, key_file}, connection));
@@ -69,6 +72,14 @@ TEST_F(GrantFollower, admits_a_new_name_before_the_client_uses_it) {
     const auto standby_node = serve_at("127.0.65.2", follower);
     const auto active_node = serve_at("127.0.65.3", *active.authority);
     EXPECT_EQ(client.ask(endpoint, acquisition, soon()).value().host, "127.0.65.3");
+    EXPECT_EQ(gate.admitted, 1U);
+}
+
+TEST_F(GrantFollower, is_updated_when_the_active_node_responds_first) {
+    const auto active_node = serve_at("127.0.65.3", *active.authority);
+    const auto standby_node =
+        serve_at("127.0.65.2", follower, [this] { return !active.grants().empty(); });
+    ASSERT_TRUE(client.ask(endpoint, acquisition, soon()));
     EXPECT_EQ(gate.admitted, 1U);
 }
 
