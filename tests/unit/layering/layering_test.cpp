@@ -177,7 +177,7 @@ std::string_view library_of(std::string_view file) {
 TEST(Layering, a_library_uses_those_below_it) {
     for (const auto& [file, header] : includes()) {
         const auto user = library_of(file);
-        const auto used = library_of("include/" + header);
+        const std::string used(library_of("include/" + header));
         if (user.empty() || used.empty() || user == used || user == "fmt") {
             continue;
         }
