@@ -61,7 +61,7 @@ protected:
         lab_->must(client,
                    "pcs resource create address_tcp ocf:twinsite:vip ip=10.77.2.200 "
                    "cidr_netmask=24 nic=storage0 reset_connections=true op monitor interval=5s && "
-                   "pcs constraint location address_tcp avoids rz1-b && "
+                   "pcs constraint location address_tcp avoids rz1-b rz2-b && "
                    "pcs resource defaults update resource-stickiness=100");
         for (const char* node : {"rz1-a", "rz2-a"}) {
             lab_->background(node, "echo", "/lab/source/echo-server 5000");
