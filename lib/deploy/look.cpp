@@ -172,6 +172,10 @@ Result<Content> read_samples(const std::string& device) {
     if (!S_ISBLK(file.st_mode)) {
         return fail(ErrorKind::conflict, device + " is not a block device");
     }
+    // DRBD's writes bypass this page cache, which wipefs and blkid also read.
+    if (const int error = ::posix_fadvise(disk.get(), 0, 0, POSIX_FADV_DONTNEED); error != 0) {
+        return fail(error_from_errno(error, device));
+    }
     const off_t size = ::lseek(disk.get(), 0, SEEK_END);
     // DRBD's metadata come last: a bit for every 4 KiB, the activity log, and a block.
     const off_t data = std::max<off_t>(0, size - size / 32768 - mib / 8);

@@ -139,6 +139,8 @@ Status check_owned_on(Session& node, const std::string& disk) {
                                     disk, node.name(), snapshot.path));
         }
     }
+    // DRBD bypasses its backing device's page cache, and moves its metadata when a volume grows.
+    TRY(node.run({"blockdev", "--flushbufs", disk}));
     const std::string types = TRY(node.run({"wipefs", "--no-act", "--output", "TYPE", disk}));
     if (types.find("drbd") == std::string::npos) {
         return fail(ErrorKind::conflict,

@@ -77,6 +77,19 @@ TEST_F(VolumeCommands, a_disk_with_data_between_the_samples_is_erased_only_when_
                 HasSubstr("--use-disk rz1-a:/dev/vg0/red_data\nfound 1 0\nleft 0\n" + with_data));
 }
 
+/// Like DRBD, a write to the loop device's file bypasses the device's page cache.
+TEST_F(VolumeCommands, deletion_checks_the_disk_rather_than_its_page_cache) {
+    const std::string said = run(R"(
+        twinsite $add >/out; touch /read-signatures
+        for signature in ext4 drbd; do
+            head --bytes 4 /dev/vg0/red_data >/dev/null
+            printf $signature | dd of=/var/disk conv=notrunc status=none
+            twinsite volume remove red/data --confirm red/data --delete-data --yes >/out
+            echo "$signature: $(grep -c lvremove /log) deleted"
+        done)");
+    EXPECT_THAT(said, HasSubstr("ext4: 0 deleted\ndrbd: 2 deleted\n"));
+}
+
 TEST_F(VolumeCommands, a_volume_that_another_node_uses_is_not_removed) {
     const std::string said = run(R"(
         twinsite $add >/out
