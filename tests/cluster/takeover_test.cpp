@@ -192,6 +192,9 @@ EventResult take_over_the_lun(Stage& stage) {
                " or starts-with(@first, 'old_')]\" && cibadmin --delete-all --force --xpath "
                "\"//resources/*[starts-with(@id, 'old_')]\"");
     script.tell(script.run(node, "twinsite apply --yes 2>&1"));
+    script.run(node,
+               fmt::format("pcs resource update target_{} lun_attributes=emulate_fua_write=1 2>&1",
+                           cast.lun));
     script.run(node, fmt::format("crm_resource --resource target_{} --force-start 2>&1", cast.lun));
     look_again(script, node, "target_" + cast.lun, node, "old_target");
     for (const std::string& guest : cast.guests) {

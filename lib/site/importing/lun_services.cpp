@@ -28,6 +28,7 @@ public:
     void run() {
         lun_.target.iqn = item_.take("iqn");
         implementation();
+        force_unit_access();
         initiators();
         credentials();
         unit();
@@ -59,6 +60,16 @@ private:
             work_.means_less(item_.id,
                              fmt::format("its implementation \"{}\" becomes lio", printable(word)),
                              "Initiators will reconnect once when the target is replaced.");
+        }
+    }
+
+    void force_unit_access() {
+        if (!is_twinsite(item_) && lun_.target.implementation == "lio") {
+            work_.means_less(item_.id,
+                             "connected initiators may send FUA writes, which twinsite's target "
+                             "rejects by default",
+                             "To avoid I/O errors, set lun_attributes=emulate_fua_write=1 on "
+                             "twinsite's target before it starts, or stop the initiators first.");
         }
     }
 

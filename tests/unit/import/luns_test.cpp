@@ -297,6 +297,18 @@ TEST(ImportedLun, gets_another_serial_number_unless_one_is_given) {
     EXPECT_THAT(findings_about(served(group).import(), "lu_r0"), Not(HasSubstr("serial number")));
 }
 
+TEST(ImportedLun, must_keep_fua_for_connected_initiators_of_lio) {
+    const auto findings_with = [](const char* implementation) {
+        Xml group = iscsi_group("r0", "10.0.0.9");
+        set_parameter(group.children[1], "implementation", implementation);
+        return findings_about(served(group).import(), std::string(group.children[1].get("id")));
+    };
+    for (const char* implementation : {"lio", "lio-t", "scst", "iet"}) {
+        EXPECT_THAT(findings_with(implementation), HasSubstr("FUA")) << implementation;
+    }
+    EXPECT_THAT(findings_with("tgt"), Not(HasSubstr("FUA")));
+}
+
 TEST(ImportedLun, is_what_the_only_mirror_exports_without_any_constraint) {
     Xml group = iscsi_group("r0", "10.0.0.9");
     set_parameter(group.children[2], "path", "/dev/drbd3");
