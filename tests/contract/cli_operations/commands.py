@@ -120,7 +120,8 @@ LOSE_RZ2 = """crm_simulate -x /cib.xml -f rz2-a -f rz2-b -f rz2-c -O /next.xml >
     ln -s /bin/true /programs/stonith_admin; ln -s /bin/true /programs/attrd_updater"""
 UNDEPLOY = """rm /programs/corosync-cmapctl {/etc,/nodes/*}/corosync/corosync.conf
     printf '10.77.2.11 rz1-a\\n10.77.2.21 rz2-a\\n' >>/etc/hosts"""
-DRBD_MODULE = """mkdir -p /tmp/proc/self; echo 'version: 8.4.11 (api:1/proto:86-101)' >/tmp/proc/drbd
+DRBD_MODULE = """mkdir /tmp/{proc,real-proc}; echo 'version: 8.4.11 (api:1/proto:86-101)' >/tmp/proc/drbd
+    mount --rbind /proc /tmp/real-proc; mkdir /tmp/proc/self; ln -s /tmp/real-proc/self/{exe,maps} /tmp/proc/self
     printf 'ASAN_OPTIONS=detect_leaks=0\\0' >/tmp/proc/self/environ; mount --bind /tmp/proc /proc"""
 HOST_ROWS = [
     Row("alert test", locks=False, setup=f"{THIN_HOSTS}\n{ALERT}", proof="grep -q recipient=root /tmp/alert"),
