@@ -217,11 +217,15 @@ Result<Plan> plan_drain(Environment& env, const site::Topology& topology,
     }
     Plan result =
         plan_change(env, TRY(predict_change(env, live.cib, std::move(change.cib))), options);
-    if (service == Service::none && options.wait && env.cluster.acts() &&
-        can_move_luns_first(topology, live, nodes)) {
+    const bool moves_luns = service == Service::none && env.cluster.acts() &&
+                            can_move_luns_first(topology, live, nodes);
+    if (moves_luns && options.wait) {
         result.steps.front().run = [&env, topology, nodes, cib = std::move(live.cib), options] {
             return move_luns_then_enter_standby(env, topology, nodes, cib, options);
         };
+    } else if (moves_luns) {
+        env.reporter.note("With --wait SECONDS, the LUNs move before their replicas stop, which "
+                          "shortens the pause in the guests' I/O.");
     }
     if (!site::still_connected(topology, live.state, nodes).empty()) {
         result.add(disconnect_step(env, topology, nodes, options));

@@ -304,6 +304,21 @@ TEST(ClusterOperations, drain_without_wait_enters_standby_immediately) {
     EXPECT_TRUE(model.in_standby());
 }
 
+TEST(ClusterOperations, drain_recommends_wait_only_where_it_shortens_the_pause) {
+    const auto recommends_wait = [](const DrainRequest& request, bool waits) {
+        DrainModel model;
+        model.env.options.wait = waits ? model.env.options.wait : std::nullopt;
+        model.preview(make_operation("drain", request));
+        EXPECT_THAT(model.reporter.text, HasSubstr("The configuration would change"));
+        return model.reporter.text.find("--wait") != std::string::npos;
+    };
+    EXPECT_TRUE(recommends_wait({"node", "rz1-a"}, false));
+    EXPECT_TRUE(recommends_wait({"site", "rz1"}, false));
+    EXPECT_FALSE(recommends_wait({"node", "rz1-a"}, true));
+    EXPECT_FALSE(recommends_wait({"node", "rz1-b"}, false));
+    EXPECT_FALSE(recommends_wait({.kind = "node", .name = "rz1-a", .keep_mirrors = true}, false));
+}
+
 TEST(ClusterOperations, drain_enters_standby_when_its_wait_times_out) {
     DrainModel model;
     model.env.options.wait = std::chrono::seconds(3);
