@@ -7,7 +7,8 @@ Results = dict[str, dict[str, list[dict[str, float]]]]  # agents, event, round, 
 OF_STOCK_AGENTS = {"guest killed": 1 / 4, "planned move": 1.0, "LUN under load": 1 / 15}
 AFTER_DETECTION = {"compute host": 3.0, "storage host": 4.5}  # seconds
 PARTS_OF_DRAIN = ("LUN under load", "planned move")
-EVENTS = (*OF_STOCK_AGENTS, *AFTER_DETECTION, "drain")
+DRAINS = ("drain", "standby")
+EVENTS = (*OF_STOCK_AGENTS, *AFTER_DETECTION, *DRAINS)
 
 
 def median_pause(results: Results, agents: str, event: str) -> float:
@@ -25,7 +26,7 @@ def verdict(results: Results, event: str) -> str:
         return judged(recovery, "s after detection", AFTER_DETECTION[event])
     if event in OF_STOCK_AGENTS and event in results.get("usual", {}):
         return judged(pause / median_pause(results, "usual", event), "of the stock agents' pause", OF_STOCK_AGENTS[event])
-    if event == "drain" and all(part in ours for part in PARTS_OF_DRAIN):
+    if event in DRAINS and all(part in ours for part in PARTS_OF_DRAIN):
         parts = sum(median_pause(results, "twinsite", part) for part in PARTS_OF_DRAIN)
         return judged(pause / parts, "of one LUN move and one migration", 1)
     return "the aim's reference was not measured"
