@@ -37,6 +37,8 @@ Status change_resource(const Context& context, std::vector<std::string> argument
 namespace {
 
 constexpr Milliseconds poll_interval{300};
+constexpr Milliseconds exit_timeout{3000};
+constexpr Milliseconds exit_poll_interval{50};
 
 /// The domain with this UUID, whoever's it is.
 Observation look(const Context& context, const DomainIdentity& identity, const Deadline& deadline) {
@@ -51,12 +53,11 @@ Observation look(const Context& context, const DomainIdentity& identity, const D
         seen.daemon = Answer::absent;
     }
     if (seen.daemon == Answer::present && seen.domain.active()) {
-        // The daemon says enough; the process only tells whether it was frozen from outside.
         if (const auto process = context.processes.glance(identity); process) {
             seen.process = Answer::present;
             seen.guest_process = *process;
+            return seen;
         }
-        return seen;
     }
     const auto process = context.processes.find(identity);
     if (process) {
@@ -68,11 +69,25 @@ Observation look(const Context& context, const DomainIdentity& identity, const D
     return seen;
 }
 
+/// libvirt lists a domain as active until it has cleaned up after its process. If it does so for
+/// longer, it is trusted: the process may be in a PID namespace that is not visible from here.
+Observation look_after_exit(const Context& context, const DomainIdentity& identity,
+                            const Deadline& deadline) {
+    Clock& clock = context.clock;
+    Observation seen;
+    poll_until(clock, deadline.within(clock, std::min(exit_timeout, deadline.left(clock) / 4)),
+               exit_poll_interval, [&] {
+                   seen = look(context, identity, deadline);
+                   return seen.process != Answer::absent || !is_active(seen);
+               });
+    return seen;
+}
+
 } // namespace
 
 Observation observe(const Context& context, const DomainIdentity& identity,
                     const Deadline& deadline) {
-    Observation seen = look(context, identity, deadline);
+    Observation seen = look_after_exit(context, identity, deadline);
     const bool same_name =
         seen.daemon == Answer::present && seen.domain.identity.name == identity.name;
     if (is_active(seen) && !same_name) {

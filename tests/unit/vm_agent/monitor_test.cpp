@@ -23,6 +23,31 @@ TEST_F(Monitor, of_a_running_guest_does_nothing_else) {
     EXPECT_EQ(took, Milliseconds(0));
 }
 
+TEST_F(Monitor, does_not_report_a_guest_whose_exit_libvirt_has_not_processed_yet) {
+    for (const PauseReason pause : {PauseReason::none, PauseReason::user, PauseReason::io_error}) {
+        host.run_guest(rot);
+        if (pause != PauseReason::none) {
+            host.pause_guest(pause);
+        }
+        host.process = false;
+        host.later(Milliseconds(500), [this] { host.end_guest(); });
+        EXPECT_EQ(perform("monitor").code, ExitCode::not_running);
+    }
+}
+
+TEST_F(Monitor, does_not_wait_for_a_running_guest_without_a_pid_file) {
+    host.pid_file = false;
+    EXPECT_EQ(perform("monitor").code, ExitCode::success);
+    EXPECT_EQ(took, Milliseconds(0));
+}
+
+TEST_F(Monitor, trusts_libvirt_if_the_process_is_in_another_pid_namespace) {
+    host.process = false;
+    EXPECT_EQ(perform("monitor").code, ExitCode::success);
+    give(Milliseconds(2000));
+    EXPECT_EQ(perform("monitor").code, ExitCode::success);
+}
+
 TEST_F(Monitor, notes_that_cannot_be_written_fail_no_action) {
     static_cast<void>(scratch.write("run", "a file in the place of their folder"));
     EXPECT_EQ(perform("monitor").code, ExitCode::success);

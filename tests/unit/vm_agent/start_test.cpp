@@ -28,6 +28,14 @@ TEST_F(Start, starts_and_marks_the_domain) {
     EXPECT_EQ(host.mark_of, hypervisor::Mark::settled);
 }
 
+TEST_F(Start, replaces_a_guest_whose_exit_libvirt_has_not_processed_yet) {
+    host.run_guest(rot);
+    host.process = false;
+    host.later(Milliseconds(500), [this] { host.end_guest(); });
+    EXPECT_EQ(perform("start").code, ExitCode::success);
+    EXPECT_TRUE(host.process);
+}
+
 /// A domain that a driver cannot create paused runs already.
 TEST_F(Start, also_by_a_driver_that_starts_at_once) {
     host.holds_back = false;
