@@ -73,6 +73,10 @@ function(twinsite_library name)
   # means nothing to glibc any more (feature_test_macros(7)).
   if(ARG_PRIVATE MATCHES PkgConfig::)
     target_compile_options(twinsite_${name} PRIVATE -U_REENTRANT -Wno-error=invalid-pch)
+    # GCC ignores a precompiled header that does not match, but Clang fails.
+    if(CMAKE_CXX_COMPILER_ID STREQUAL Clang)
+      set_property(TARGET twinsite_${name} PROPERTY DISABLE_PRECOMPILE_HEADERS ON)
+    endif()
   endif()
 endfunction()
 
