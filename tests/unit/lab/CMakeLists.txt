@@ -5,4 +5,5 @@ twinsite_test(lab LABEL unit SOURCES acknowledged_writes_test.cpp recorder_test.
 add_test(NAME unit.LabMachine COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/machine_test.py)
 add_test(NAME unit.LabQuickStart COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/quick_start_test.py)
 add_test(NAME unit.LabFeatures COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/features_test.py)
-set_tests_properties(unit.LabFeatures unit.LabMachine unit.LabQuickStart PROPERTIES LABELS unit TIMEOUT 60)
+add_test(NAME unit.LabNodeCost COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/node_cost_test.py)
+set_tests_properties(unit.LabFeatures unit.LabMachine unit.LabNodeCost unit.LabQuickStart PROPERTIES LABELS unit TIMEOUT 60)
