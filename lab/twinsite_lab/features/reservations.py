@@ -34,7 +34,8 @@ def scsi(lab: Lab, member: str, command: str, status: int = 0) -> str:
 
 
 def write(lab: Lab, member: str, status: int = 0) -> None:
-    scsi(lab, member, "sh -c 'sg_raw -s 512 -i /dev/urandom $0 2a 0 0 0 0 0 0 0 1 0'", status)
+    """--readonly affects only the open mode. Without it, udev would probe the disk afterwards and keep the target busy."""
+    scsi(lab, member, "sh -c 'sg_raw --readonly -s 512 -i /dev/urandom $0 2a 0 0 0 0 0 0 0 1 0'", status)
 
 
 def expect_preempted(lab: Lab, site: str) -> None:
