@@ -1,4 +1,4 @@
-// What release 0.1.0 stored is read completely, and its interface still exists. See README.md.
+// What each release stored is read completely, and its interface still exists. See README.md.
 #include "agents/vip/record.hpp"
 #include "agents/vip/settings.hpp"
 #include "agents/vm/newest_data.hpp"
@@ -6,8 +6,7 @@
 #include "arbiter/trust.hpp"
 #include "lib/witness/messages.hpp"
 #include "ocf/last_parameters.hpp"
-#include "tests/support/rooted_test.hpp"
-#include "tests/support/twinsite_run.hpp"
+#include "tests/contract/compatibility/recorded_release.hpp"
 #include "twinsited/health.hpp"
 
 #include <twinsite/backup/snapshot.hpp>
@@ -25,43 +24,33 @@
 namespace twinsite::testing {
 namespace {
 
-namespace fs = std::filesystem;
 using ::testing::ElementsAre;
 using ::testing::HasSubstr;
 using ::testing::Pair;
 
 constexpr std::int64_t recorded_disk_bytes = 4'415'488;
 
-/// Each test works on its own copy of the recorded files.
-class Release010 : public RootedTest {
-protected:
-    void SetUp() override {
-        RootedTest::SetUp();
-        fs::copy(TWINSITE_SOURCE_DIR "/tests/contract/compatibility/0.1.0", scratch.path());
-    }
-    [[nodiscard]] std::string stored(const std::string& name) const {
-        return read_file(scratch.path() / name).value();
-    }
-    /// Runs SCRIPT in the directory of the files. It must succeed.
-    std::string succeeds(const std::string& script) {
-        const auto done =
-            script_in_root("set -e; cd /files; export CIB_file=cib.xml\n" + script, scratch.path());
-        EXPECT_EQ(done.exit_code, 0) << done.out << done.err;
-        return done.out;
-    }
+class Release010 : public RecordedRelease {
+    [[nodiscard]] std::string version() const override { return "0.1.0"; }
 };
 
-TEST_F(Release010, interface_is_a_subset_of_the_current_one) {
+class EachRelease : public RecordedRelease, public ::testing::WithParamInterface<std::string> {
+    [[nodiscard]] std::string version() const override { return GetParam(); }
+};
+INSTANTIATE_TEST_SUITE_P(Since010, EachRelease, ::testing::Values("0.1.0", "0.2.0"),
+                         [](const auto& each) { return join(split(each.param, "."), "_"); });
+
+TEST_P(EachRelease, interface_is_a_subset_of_the_current_one) {
     const std::string here = "/source/tests/contract/compatibility";
     const auto done = run_in_root(
-        {"python3", here + "/interface.py", here + "/0.1.0/interface.txt"},
+        {"python3", here + "/interface.py", here + "/" + GetParam() + "/interface.txt"},
         {{TWINSITE_SOURCE_DIR, "/source"}, {twinsite_program().parent_path(), "/programs"}},
         std::chrono::seconds(280));
     ASSERT_TRUE(done) << done.error().message;
     EXPECT_EQ(done->exit_code, 0) << done->out << done->err;
 }
 
-TEST_F(Release010, topology_applies_to_its_cib_without_moving_or_restarting_anything) {
+TEST_P(EachRelease, topology_applies_to_its_cib_without_moving_or_restarting_anything) {
     EXPECT_EQ(succeeds(R"(
         crm_simulate -x cib.xml -S -q true -u rz1-a -u rz1-b -u rz2-a -u rz2-b -O cib.xml >log
         crm_simulate -x cib.xml -S -O cib.xml >log
@@ -101,7 +90,7 @@ TEST_F(Release010, unfinished_command_resumes) {
                 HasSubstr("pdu-rz1.secret"));
 }
 
-TEST_F(Release010, backup_restores_every_byte) {
+TEST_P(EachRelease, backup_restores_every_byte) {
     succeeds("tar -xf backup.tar.gz");
     auto session = backup::Session::open("here", {twinsite_program(), "session"}, "0.1.0");
     ASSERT_TRUE(session) << session.error().message;
@@ -116,7 +105,7 @@ TEST_F(Release010, backup_restores_every_byte) {
     EXPECT_EQ(succeeds("sha256sum disk | cut -d ' ' -f 1"), stored("disk.sha256"));
 }
 
-TEST_F(Release010, snapshot_tags) {
+TEST_P(EachRelease, snapshot_tags) {
     const auto found = backup::snapshots_in("solo", stored("lvs.txt"));
     ASSERT_EQ(found.size(), 1U);
     EXPECT_EQ(found[0].subject, "vm:rot");
@@ -127,14 +116,14 @@ TEST_F(Release010, snapshot_tags) {
     EXPECT_GT(found[0].time, 1'700'000'000);
 }
 
-TEST_F(Release010, mirror_record) {
+TEST_P(EachRelease, mirror_record) {
     const auto memory = mirror::MemoryFile(scratch.path(), scratch.path() / "spare", "red").load();
     ASSERT_TRUE(memory) << memory.error().message;
     const mirror::UnixTime at = std::stoll(succeeds("jq '.roles[0].at' red.json"));
     EXPECT_EQ(*memory, (mirror::Memory{.roles = {{at, mirror::Role::primary}}}));
 }
 
-TEST_F(Release010, peer_record) {
+TEST_P(EachRelease, peer_record) {
     const auto record = mirror::read_record(scratch.path(), "red").value();
     EXPECT_EQ(record.contact.value_or(mirror::Contact{}).peer, mirror::Role::secondary);
     std::string padded = mirror::text_of(record);
@@ -142,7 +131,7 @@ TEST_F(Release010, peer_record) {
     EXPECT_EQ(padded, stored("red.peer"));
 }
 
-TEST_F(Release010, witness_keys_and_the_trust_in_them) {
+TEST_P(EachRelease, witness_keys_and_the_trust_in_them) {
     const auto state = witness::read_answer(stored("etcd.json"), "twinsite/metro/").value().state;
     const arbiter::Presence& presence = state.present.at("solo");
     EXPECT_EQ(presence.boot, state.boots.at("solo"));
@@ -154,14 +143,14 @@ TEST_F(Release010, witness_keys_and_the_trust_in_them) {
     EXPECT_TRUE(trust.covers("red"));
 }
 
-TEST_F(Release010, health_record) {
+TEST_P(EachRelease, health_record) {
     daemon::Health health(std::chrono::hours(1));
     health.restore(stored("health"), {});
     EXPECT_EQ(daemon::worst_of(health.shown()).level, daemon::Level::red);
     EXPECT_EQ(health.to_text(), stored("health"));
 }
 
-TEST_F(Release010, load_history) {
+TEST_P(EachRelease, load_history) {
     // Only the last week is read, so the file is moved to the current hour.
     const std::string text = stored("load");
     EXPECT_EQ(succeeds(R"sh(
@@ -172,13 +161,13 @@ TEST_F(Release010, load_history) {
               text.substr(text.find('\n') + 1));
 }
 
-TEST_F(Release010, datagram_to_the_daemon) {
+TEST_P(EachRelease, datagram_to_the_daemon) {
     const auto message = daemon::parse_message(stored("datagram")).value();
     EXPECT_EQ(message.resource, "address_red");
     EXPECT_EQ(daemon::to_datagram(message), stored("datagram"));
 }
 
-TEST_F(Release010, notes_of_the_vm_agent) {
+TEST_P(EachRelease, notes_of_the_vm_agent) {
     EXPECT_EQ(vm::IdentityNote(scratch.path(), "vm_rot").read(),
               (hypervisor::DomainIdentity{"rot", "6f1c2a3e-0000-4000-8000-000000000001"}));
     const vm::NewestDataNote note(scratch.path(), "vm_rot");
@@ -186,7 +175,7 @@ TEST_F(Release010, notes_of_the_vm_agent) {
     EXPECT_THAT(note.settled_on(), ElementsAre(Pair("vda", "/dev/drbd0")));
 }
 
-TEST_F(Release010, notes_of_the_vip_agent) {
+TEST_P(EachRelease, notes_of_the_vip_agent) {
     const auto record = vip::RecordFile(scratch.path(), "address_red").read();
     EXPECT_EQ(vip::to_text(record.value_or(vip::Record{})), stored("twinsite-vip-address_red"));
     const ocf::Environment bare{{"OCF_RESOURCE_INSTANCE", "address_red"},
@@ -196,7 +185,7 @@ TEST_F(Release010, notes_of_the_vip_agent) {
     EXPECT_EQ(completed.at("OCF_RESKEY_nic"), "lo");
 }
 
-TEST_F(Release010, pdu_models) {
+TEST_P(EachRelease, pdu_models) {
     const auto names = split(succeeds("tar -xf pdu-models.tar.gz && echo -n netpdu/*.json"));
     EXPECT_GE(names.size(), 30U);
     for (const std::string& name : names) {

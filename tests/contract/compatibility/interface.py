@@ -14,14 +14,15 @@ from xml.etree import ElementTree
 
 SOURCE = Path("/source")
 FILES = Path(__file__).parent / "0.1.0"
-AGENTS = {name: ["meta-data"] for name in ("vm", "mirror", "iscsi-target", "vip")}
+AGENTS = {name: ["meta-data"] for name in ("vm", "mirror", "iscsi-target", "vip", "iscsi-initiator", "nfs-server", "nfs-mount")}
 AGENTS |= {name: ["--action=metadata"] for name in ("fence_netpdu", "fence_arbiter")}
 # Not in the help, but called by other nodes and by the shell completion.
-HIDDEN_COMMANDS = ["on-node", "busy", "load-history", "names"]
+HIDDEN_COMMANDS = ["on-node", "busy", "load-history", "names", "unfinished", "copies", "end-lease", "end-disk-move"]
 JSON_COMMANDS = [
     "check", "check --live", "explain", "import", "plan", "apply", "status", "inventory", "resolve", "go-live rz1",
     "whatif --fail link", "whatif --fail node:rz1-a", "whatif --fail site:rz1", "move lun red --to rz2",
     "move vm rot --to rz2 --with-lun", "drain node rz1-b", "undrain site rz1",
+    "vm list", "lun list", "node list", "volume list",
 ]
 
 
