@@ -12,8 +12,8 @@
 
 namespace twinsite::site {
 
-/// One sentence for each parameter of twinsite's resources in MERGED (a merge_cib) that a topology
-/// could set, but that twinsite has no record of writing.
+/// One sentence for each parameter, attribute or cluster option in MERGED (a merge_cib) that a
+/// topology could set, but that twinsite has no record of writing.
 std::vector<std::string> preserved_parameters(const Xml& merged);
 
 /// Whether AFTER records more pairs as written by twinsite than BEFORE. differences() omits that.

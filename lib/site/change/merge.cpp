@@ -370,7 +370,6 @@ Result<Xml> merge_cib(const Xml& live, const Xml& wanted) {
     TRY(check_writable(live.get("validate-with")));
     take_back_health_strategy(*configuration, *want);
     auto owned = owned_resources(*configuration);
-    mark_earlier_release(*configuration);
     for (Xml section : want->children) {
         mark_written(section);
         Xml& mine = configuration->ensure(section.name);

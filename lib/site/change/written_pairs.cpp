@@ -1,6 +1,7 @@
 #include "lib/site/change/written_pairs.hpp"
 
 #include "lib/site/change/ownership.hpp"
+#include "lib/site/model/domain_elements.hpp"
 #include "lib/site/model/ours.hpp"
 #include "lib/site/model/pacemaker_syntax.hpp"
 
@@ -15,18 +16,6 @@
 namespace twinsite::site {
 
 namespace {
-
-/// Closed list: new topology keys never belong here.
-bool always_belonged_to_topology(std::string_view name) {
-    static const auto names =
-        split("ip cidr_netmask nic portals implementation allowed_initiators incoming_username "
-              "incoming_password_file migration_transport migration_user migration_network_suffix "
-              "shutdown_timeout ipport model username snmp_auth_prot snmp_priv_prot snmp_sec_level "
-              "password_file snmp_priv_passwd_file community_file lanplus systems_uri ssl_insecure "
-              "pcmk_host_argument priority site hv_memory stonith-timeout placement-strategy "
-              "cluster-recheck-interval");
-    return std::ranges::find(names, name) != names.end();
-}
 
 void visit_elements(auto& element, const auto& visit) {
     visit(element);
@@ -54,43 +43,67 @@ std::size_t count_written(const Xml& root) {
     return count;
 }
 
-void mark_earlier_set(Xml* set) {
-    if (set == nullptr) {
-        return;
-    }
-    for (Xml& pair : set->children) {
-        if (always_belonged_to_topology(older_name(pair.get("name")))) {
-            mark_written(pair);
-        }
-    }
+std::unordered_set<std::string> referenced_ids(const Xml& configuration) {
+    std::unordered_set<std::string> referenced;
+    visit_elements(configuration, [&](const Xml& each) {
+        referenced.emplace(each.get(each.name == "acl_permission" ? "reference" : "id-ref"));
+    });
+    return referenced;
 }
 
-void mark_earlier_sets(Xml& owner) {
-    for (const char* kind : {"instance_attributes", "meta_attributes", "utilization"}) {
-        mark_earlier_set(plain_set(owner, kind));
-    }
-    for (Xml& member : owner.children) {
-        if (member.name == "primitive" && !is_foreign_member(owner, member)) {
-            mark_earlier_sets(member);
-        }
-    }
-}
+/// The pairs that a topology could set, but that have no mark.
+class UnwrittenPairs {
+public:
+    explicit UnwrittenPairs(const Xml& configuration)
+        : referenced_(referenced_ids(configuration)) {}
 
-using ResourcesByParameter = std::map<std::string, std::vector<std::string>>;
-
-void collect_unwritten(const Xml& resource, ResourcesByParameter& found) {
-    for (const Xml& part : resource.children) {
-        if (part.name == "primitive" && !is_foreign_member(resource, part)) {
-            collect_unwritten(part, found);
-        } else if (part.name == "instance_attributes") {
-            for (const Xml& pair : part.children) {
-                if (is_topology_pair(pair) && !has_written_mark(pair)) {
-                    found[std::string(pair.get("name"))].emplace_back(resource.get("id"));
-                }
+    /// REMOVAL is the command that deletes a pair of SET, without the pair's name.
+    void add_set(const Xml& set, std::string_view owner, const std::string& removal) {
+        for (const Xml& pair : set.children) {
+            // A referenced pair never has a mark, and cannot be deleted.
+            if (is_topology_pair(pair) && !has_written_mark(pair) &&
+                !referenced_.contains(std::string(pair.get("id")))) {
+                found_.try_emplace({std::string(pair.get("name")), set.name}, Kept{removal, {}})
+                    .first->second.owners.emplace_back(owner);
             }
         }
     }
-}
+
+    void add_resource(const Xml& resource) {
+        static const std::map<std::string, std::string> options{{"instance_attributes", ""},
+                                                                {"meta_attributes", " --meta"},
+                                                                {"utilization", " --utilization"}};
+        const std::string_view id = resource.get("id");
+        for (const Xml& part : resource.children) {
+            if (part.name == "primitive" && !is_foreign_member(resource, part)) {
+                add_resource(part);
+            } else if (options.contains(part.name)) {
+                add_set(part, id,
+                        fmt::format("crm_resource -r {}{} -d", id, options.at(part.name)));
+            }
+        }
+    }
+
+    [[nodiscard]] std::vector<std::string> notes() const {
+        std::vector<std::string> all;
+        all.reserve(found_.size());
+        for (const auto& [key, kept] : found_) {
+            all.push_back(fmt::format("{0} is kept on {1}, because twinsite has no record of "
+                                      "setting it. To remove it, run \"{2} {0}\".",
+                                      key.first, printable(join(kept.owners, ", "), 120),
+                                      kept.removal));
+        }
+        return all;
+    }
+
+private:
+    struct Kept {
+        std::string removal; ///< from the first owner
+        std::vector<std::string> owners;
+    };
+    std::unordered_set<std::string> referenced_;
+    std::map<std::pair<std::string, std::string>, Kept> found_; ///< by name and kind of set
+};
 
 } // namespace
 
@@ -108,28 +121,8 @@ bool is_removable(const Xml& pair) {
     return has_written_mark(pair) || older_name(pair.get("name")) == "stonith-watchdog-timeout";
 }
 
-void mark_earlier_release(Xml& configuration) {
-    const auto owned = owned_resources(configuration);
-    if (owned.empty() || count_written(configuration) > 0) {
-        return;
-    }
-    mark_earlier_set(configuration.ensure("crm_config").child_with_id("cib-bootstrap-options"));
-    for (Xml& node : configuration.ensure("nodes").children) {
-        mark_earlier_set(plain_set(node, "utilization"));
-    }
-    for (Xml& resource : configuration.ensure("resources").children) {
-        if (owned.contains(std::string(resource.get("id")))) {
-            mark_earlier_sets(resource);
-        }
-    }
-    unmark_referenced(configuration);
-}
-
 void unmark_referenced(Xml& configuration) {
-    std::unordered_set<std::string> referenced;
-    visit_elements(configuration, [&](const Xml& each) {
-        referenced.emplace(each.get(each.name == "acl_permission" ? "reference" : "id-ref"));
-    });
+    const auto referenced = referenced_ids(configuration);
     visit_elements(configuration, [&](Xml& each) {
         if (has_written_mark(each) && referenced.contains(unmarked_id(each))) {
             each.set("id", unmarked_id(each));
@@ -151,26 +144,23 @@ bool records_more_pairs(const Xml& before, const Xml& after) {
 }
 
 std::vector<std::string> preserved_parameters(const Xml& merged) {
-    const Xml* configuration = merged.child("configuration");
-    const Xml* resources = configuration == nullptr ? nullptr : configuration->child("resources");
-    if (resources == nullptr) {
-        return {};
-    }
-    const auto owned = owned_resources(*configuration);
-    ResourcesByParameter found;
-    for (const Xml& resource : resources->children) {
+    const Xml& configuration = child_or_empty(merged, "configuration");
+    const auto owned = owned_resources(configuration);
+    UnwrittenPairs found(configuration);
+    for (const Xml& resource : child_or_empty(configuration, "resources").children) {
         if (owned.contains(std::string(resource.get("id")))) {
-            collect_unwritten(resource, found);
+            found.add_resource(resource);
         }
     }
-    std::vector<std::string> notes;
-    notes.reserve(found.size());
-    for (const auto& [name, ids] : found) {
-        notes.push_back(fmt::format("{0} is kept on {1}, because twinsite has no record of setting "
-                                    "it. To remove it, run \"crm_resource -r {2} -d {0}\".",
-                                    name, printable(join(ids, ", "), 120), ids.front()));
+    for (const Xml& node : child_or_empty(configuration, "nodes").children) {
+        const std::string_view name = node.get("uname");
+        found.add_set(child_or_empty(node, "utilization"), name,
+                      fmt::format("crm_attribute -N {} --utilization -D -n", name));
     }
-    return notes;
+    for (const Xml& set : child_or_empty(configuration, "crm_config").children) {
+        found.add_set(set, "the cluster", "crm_attribute -D -n");
+    }
+    return found.notes();
 }
 
 } // namespace twinsite::site

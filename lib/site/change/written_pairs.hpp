@@ -16,10 +16,6 @@ void mark_written(Xml& element);
 /// Whether apply removes PAIR when the topology does not set it.
 bool is_removable(const Xml& pair);
 
-/// Releases before 0.2 left no marks. If one of them wrote CONFIGURATION, this marks the pairs that
-/// none of them let an administrator set.
-void mark_earlier_release(Xml& configuration);
-
 /// Pairs that an id-ref or an ACL refers to get their ids back.
 void unmark_referenced(Xml& configuration);
 

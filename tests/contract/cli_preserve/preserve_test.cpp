@@ -56,12 +56,12 @@ echo "theirs $(crm_resource -r vm_rot -g migration_downtime)")sh");
     EXPECT_EQ(run.out, "plan 0\napply 0\nactions 0\nours 0\ntheirs 50\n") << run.err;
 }
 
-TEST_F(Preserve, what_only_an_earlier_release_can_have_written_is_still_removed) {
+TEST_F(Preserve, an_unmarked_parameter_is_kept_whatever_its_name) {
     write_topology("topology.json", R"("migration": {"user": "mover", "speed_mib": 100})");
     write_topology("later.json", R"("version": 1)");
     const auto run = script(R"(twinsite apply --yes > /dev/null
 sed -i 's/\.twinsite"/"/' cib.xml; cp later.json topology.json; twinsite plan)");
-    EXPECT_THAT(run.out, HasSubstr("(migration_user: mover -> nothing)")) << run.err;
+    EXPECT_THAT(run.out, HasSubstr("note: migration_user is kept on vm_rot, ")) << run.err;
     EXPECT_THAT(run.out, HasSubstr("note: migration_speed is kept on vm_rot, "));
 }
 

@@ -61,6 +61,27 @@ TEST_P(EachRelease, topology_applies_to_its_cib_without_moving_or_restarting_any
               "[]\n4\n");
 }
 
+TEST_P(EachRelease, apply_keeps_and_reports_what_an_administrator_has_set) {
+    EXPECT_EQ(succeeds(R"(
+        { crm_resource -r target_red -p allowed_initiators -v iqn.2026-11.com.example:a
+          crm_resource -r fence_rz1-b -p ipport -v 1161
+          crm_resource -r lun_red --meta -p priority -v 7
+          crm_attribute -n cluster-recheck-interval -v 2min
+          crm_simulate -x cib.xml -S -q true -u rz1-a -u rz1-b -u rz2-a -u rz2-b -O cib.xml
+          crm_simulate -x cib.xml -S -O cib.xml; } >log
+        cibadmin --modify --xml-text '<cib have-quorum="1"/>'
+        twinsite --topology topology.json apply --yes >applied
+        grep -o '[a-z_-]* is kept on [^,]*' applied
+        crm_resource -r target_red -g allowed_initiators
+        crm_resource -r fence_rz1-b -g ipport
+        grep -o 'run "crm_[^"]*' applied | cut -c 6- | sh -e >log
+        twinsite --topology topology.json plan | grep -c 'is kept' || true)"),
+              "allowed_initiators is kept on target_red\n"
+              "cluster-recheck-interval is kept on the cluster\n"
+              "ipport is kept on fence_rz1-b\npriority is kept on lun_red\n"
+              "iqn.2026-11.com.example:a\n1161\n0\n");
+}
+
 TEST_F(Release010, reprobed_addresses_get_their_service_port_by_a_reload) {
     // The history that Pacemaker's controller records for a probe of a running resource.
     EXPECT_EQ(succeeds(R"sh(
