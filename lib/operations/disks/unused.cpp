@@ -1,6 +1,8 @@
 #include "lib/operations/disks/datastore_images.hpp"
+#include "lib/operations/disks/host_aliases.hpp"
 
 #include <twinsite/backup/snapshot.hpp>
+#include <twinsite/base/file.hpp>
 #include <twinsite/base/text.hpp>
 #include <twinsite/config/topology_file.hpp>
 #include <twinsite/deploy/node_files.hpp>
@@ -35,8 +37,17 @@ Result<std::vector<std::string>> active_domain_names(Session& host, bool xen) {
     return fail(names.error().in("cannot determine which guests are running"));
 }
 
+/// The name of the first of DISKS that is part of SUBJECT, or "".
+std::string place_within(const Subject& subject, const std::vector<site::DomainDisk>& disks) {
+    const auto found =
+        std::ranges::find_first_of(disks, subject.disks, &site::DomainDisk::overlaps);
+    return found == disks.end() ? "" : found->place;
+}
+
 Status check_no_domain_uses(Session& host, const site::Topology& topology, const Subject& subject) {
     const auto names = TRY(active_domain_names(host, topology.xen()));
+    const bool has_datastore = std::ranges::any_of(
+        subject.disks, [](const auto& disk) { return disk.lun->is_datastore(); });
     for (const std::string& name : names) {
         const auto domain =
             host.run({"virsh", "dumpxml", "--domain", name}).and_then(cluster::parse_xml);
@@ -52,11 +63,20 @@ Status check_no_domain_uses(Session& host, const site::Topology& topology, const
             })) {
             continue;
         }
-        for (const site::DomainDisk& disk : site::domain_disks(topology, *domain)) {
-            if (std::ranges::any_of(subject.disks, [&](auto& own) { return own.overlaps(disk); })) {
+        for (const site::StorageReference& reference : site::storage_references(*domain)) {
+            // An unrelated file may be on a mount that hangs.
+            const auto disks = reference.is_in_file_system() && !has_datastore
+                                   ? site::disks_named_by(topology, reference, host.name())
+                                   : resolve_reference(host, topology, reference);
+            if (!disks) {
+                return fail(disks.error().in(
+                    fmt::format("cannot determine whether {} of domain {} is the same storage",
+                                printable(reference.name, 200), printable(name))));
+            }
+            if (const std::string place = place_within(subject, *disks); !place.empty()) {
                 return fail(ErrorKind::conflict,
-                            fmt::format("{} is in use by domain {}, which is running on {}",
-                                        disk.place, printable(name), host.name()));
+                            fmt::format("{} is in use by domain {}, which is running on {}", place,
+                                        printable(name), host.name()));
             }
         }
     }
@@ -90,6 +110,43 @@ Status check_unassigned_on(Session& node, const Subject& subject) {
     return {};
 }
 
+/// From a compute host if this node has none. Empty if no host has one, so that it cannot start.
+Result<site::Xml> stored_domain(NodeSessions& nodes, const site::Topology& topology,
+                                const site::Vm& vm) {
+    auto text = read_file(vm.config);
+    const auto is_missing = [&] { return !text && text.error().kind == ErrorKind::not_found; };
+    for (const site::Node& node : topology.nodes) {
+        if (!is_missing() || !node.compute) {
+            continue;
+        }
+        if (Session* host = TRY(nodes.unless_down(node.name))) {
+            text = host->ask({"get", vm.config}).map([](const auto& all) { return join(all, ""); });
+        }
+    }
+    return is_missing() ? site::Xml() : text.and_then(cluster::parse_xml);
+}
+
+/// A stopped VM is invisible to libvirt, and the topology need not list all that it refers to.
+Status check_no_other_vm_refers(NodeSessions& nodes, const site::Topology& topology,
+                                const Subject& subject) {
+    for (const site::Vm& vm : topology.vms) {
+        const auto is_listed = [&](const auto& disk) { return vm.uses(*disk.lun, *disk.volume); };
+        if (std::ranges::count(subject.users, &vm, &Subject::User::vm) > 0 ||
+            (subject.key.starts_with("lun:") && std::ranges::any_of(subject.disks, is_listed))) {
+            continue;
+        }
+        const auto domain = stored_domain(nodes, topology, vm);
+        if (!domain) {
+            return fail(domain.error().in("cannot determine the disks in " + vm.config));
+        }
+        const std::string place = place_within(subject, site::referenced_disks(topology, *domain));
+        if (!place.empty()) {
+            return fail(ErrorKind::conflict, fmt::format("{} is a disk of {}", place, vm.name));
+        }
+    }
+    return {};
+}
+
 Status check_idle_everywhere(NodeSessions& nodes, const site::Topology& topology,
                              const site::Xml& cib, const Subject& subject) {
     for (const site::Vm& vm : topology.vms) {
@@ -108,7 +165,7 @@ Status check_idle_everywhere(NodeSessions& nodes, const site::Topology& topology
             TRY(check_unassigned_on(*there, subject));
         }
     }
-    return {};
+    return check_no_other_vm_refers(nodes, topology, subject);
 }
 
 /// The topology does not say which images of a datastore a VM has.
@@ -117,7 +174,7 @@ Status check_in_no_domain(const site::Topology& topology, const NamedDisk& image
     for (const site::Vm& vm : topology.vms) {
         const site::Xml domain =
             TRY(vm.uses(*image.lun, *image.volume) ? read_domain(vm) : site::Xml());
-        if (std::ranges::count(site::domain_disks(topology, domain), name,
+        if (std::ranges::count(site::referenced_disks(topology, domain), name,
                                &site::DomainDisk::place) > 0) {
             return fail(ErrorKind::conflict, fmt::format("{} is a disk of {}", name, vm.name));
         }

@@ -5,6 +5,7 @@
 #include <twinsite/base/text.hpp>
 #include <twinsite/site/check.hpp>
 #include <twinsite/site/firmware_state.hpp>
+#include <twinsite/site/storage_references.hpp>
 #include <twinsite/site/times.hpp>
 
 #include <fmt/format.h>
@@ -182,6 +183,27 @@ void check_driver(const Vm& vm, const Xml& disk, std::vector<Finding>& findings)
     }
 }
 
+/// Backing stores, media and host devices. Data disks have findings of their own.
+void check_other_references(const Topology& topology, const Vm& vm, Xml domain,
+                            std::vector<Finding>& findings) {
+    domain.ensure("metadata").children.clear();
+    for (Xml& device : domain.ensure("devices").children) {
+        if (is_data_disk(device)) {
+            device.ensure("source").attributes.clear();
+        }
+    }
+    for (const DomainDisk& disk : referenced_disks(topology, domain)) {
+        if (!vm.uses(*disk.lun, *disk.volume)) {
+            findings.push_back(
+                {"vm-storage-unlisted", Severity::warning, vm.config,
+                 fmt::format("{} refers to {}, but the topology gives it only {}", vm.name,
+                             printable(disk.place, 200), join(vm.disks(), ", ")),
+                 fmt::format("Remove the reference, or add \"{}\" to the VM's \"luns\".",
+                             volume_name(*disk.lun, *disk.volume))});
+        }
+    }
+}
+
 } // namespace
 
 std::vector<Finding> check_initiator(const Topology& topology, const Vm& vm, const Xml& domain,
@@ -241,6 +263,7 @@ std::vector<Finding> check_domain(const Topology& topology, const Vm& vm, const 
             findings.push_back(wrong_disk(topology, vm, source));
         }
     }
+    check_other_references(topology, vm, domain, findings);
     check_memory(vm, domain, findings);
     return findings;
 }

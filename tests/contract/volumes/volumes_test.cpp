@@ -107,6 +107,40 @@ TEST_F(VolumeCommands, a_volume_that_another_node_uses_is_not_removed) {
     EXPECT_THAT(said, HasSubstr(with_data));
 }
 
+TEST_F(VolumeCommands, a_volume_is_in_use_however_a_domain_refers_to_it) {
+    const std::string said = run(R"sh(
+        twinsite $add >/out
+        remove() { twinsite volume remove red/data --confirm red/data --delete-data "$@" 2>&1; }
+        domain() { echo "<domain id='1'><name>rot</name><devices>$1</devices></domain>"; }
+        source="<source protocol='iscsi' name='iqn.2026-11.com.example:red/2'><host name='san'/></source>"
+        backing="<disk><source file='/a'/><backingStore>$source</backingStore></disk>"
+        for device in "<disk>$source</disk>" "$backing" "<hostdev type='scsi'>$source</hostdev>" \
+            "<disk device='cdrom'>$source</disk>"; do
+            domain "$device" >/guest-on-rz2-b
+            remove --yes | grep -c 'in use by domain stray'
+        done
+
+        domain "<disk><source dev='/dev/mapper/alias'/></disk>" >/guest-on-rz2-b
+        remove --yes | grep -o 'cannot determine whether /dev/mapper/alias'
+        printf '#!/bin/sh\necho /dev/dm-1; echo /dev/sdb 3:0:0:2\n' >/programs/lsblk
+        printf '#!/bin/sh\ncat /links\n' >/programs/udevadm
+        chmod +x /programs/{lsblk,udevadm}
+        echo /dev/disk/by-path/ip-san:3260-iscsi-iqn.2026-11.com.example:red-lun-2 >/links
+        remove --yes | grep -c 'in use by domain stray'
+        domain "<hostdev type='scsi'><source><adapter name='scsi_host3'/>
+            <address bus='0' target='0' unit='2'/></source></hostdev>" >/guest-on-rz2-b
+        remove --yes | grep -c 'in use by domain stray'
+        sed -i s/lun-2/lun-1/ /links
+        remove --dry-run | grep -o 'permanently delete'
+
+        domain "$backing" | tee {/etc,/nodes/*}/twinsite/vm/rot.xml >/dev/null
+        remove --yes | grep -o 'red/data is a disk of rot'
+        twinsite check | grep vm-storage-unlisted | grep -o 'rot refers to red/data'
+        ! grep lvremove /log)sh");
+    EXPECT_EQ(said, "1\n1\n1\n1\ncannot determine whether /dev/mapper/alias\n1\n1\n"
+                    "permanently delete\nred/data is a disk of rot\nrot refers to red/data\n");
+}
+
 TEST_F(VolumeCommands, sync_writes_nothing_to_a_node_of_another_cluster) {
     const std::string said =
         run("echo payroll > /cluster-of-rz2-b; echo theirs > /nodes/rz2-b/twinsite/topology.json\n"

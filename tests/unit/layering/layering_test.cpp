@@ -83,6 +83,7 @@ const std::map<std::string_view, Names> site_headers{
       "manual_moves",
       "marks",
       "state",
+      "storage_references",
       "times",
       "topology",
       "topology_field",
