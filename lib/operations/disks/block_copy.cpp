@@ -91,7 +91,8 @@ Status BlockCopy::prepare() {
         chunk_ = discard_granularity(replicas);
     }
     std::int64_t needed = bytes_;
-    if (chunk_ > 0 && bytes_ > trim_headroom) {
+    // QEMU may zero all of a block device first, which can be neither trimmed nor throttled.
+    if (chunk_ > 0 && bytes_ > trim_headroom && !to_.lun->multipath()) {
         const auto sources = TRY(replica_space(nodes, *from_.volume));
         for (const ReplicaSpace& source : sources) {
             if (const auto* volume = source.lvm.find(source.disk);
@@ -200,6 +201,25 @@ Status BlockCopy::start(Session& host, const site::Xml& disk) {
     return host.execute(virsh("blockcopy", domain_, options), site::to_text(disk));
 }
 
+/// QEMU reports no progress while it zeroes the destination, but DRBD counts the writes.
+bool BlockCopy::is_being_zeroed() {
+    if (job_bytes_ > 0 || !to_.file.empty()) {
+        return false;
+    }
+    constexpr std::size_t sectors_written = 6;
+    const std::string file = fmt::format("/sys/block/drbd{}/stat", to_.volume->drbd_minor());
+    bool advanced = false;
+    for (const site::Replica& replica : to_.volume->replicas) {
+        Session* node = nodes_->unless_down(replica.node).value_or(nullptr);
+        const auto fields = split(node == nullptr ? "" : node->run({"cat", file}).value_or(""));
+        if (fields.size() > sectors_written) {
+            const std::string& now = fields[sectors_written];
+            advanced |= std::exchange(written_sectors_[replica.node], now) != now;
+        }
+    }
+    return advanced;
+}
+
 Status BlockCopy::catch_up(Session& host) {
     for (const Deadline deadline = env_.deadline(paused_copy_timeout); lagging_;) {
         if (deadline.passed(env_.clock)) {
@@ -222,7 +242,8 @@ Status BlockCopy::run(Session& host, const site::Xml& disk, Session& guard) {
             nodes_.reset();
             return guard.keep_alive();
         }
-        if (trimmed_ > trimmed_before || (trimmed_ >= copied && job_bytes_ > job_before)) {
+        if (trimmed_ > trimmed_before || (trimmed_ >= copied && job_bytes_ > job_before) ||
+            is_being_zeroed()) {
             deadline = env_.deadline(longest_copy_stall);
         }
         if (const auto fits = check_space(*nodes_, *to_.volume, 0);

@@ -32,6 +32,7 @@ private:
     Result<std::int64_t> copied_bytes(Session& host);
     Status follow(Session& host, std::int64_t copied);
     Status open_devices();
+    bool is_being_zeroed();
     Status trim_until(std::int64_t end);
 
     Environment& env_;
@@ -52,6 +53,7 @@ private:
     int polls_near_end_ = 0;
     bool throttled_ = false;
     std::string last_error_;
+    std::map<std::string, std::string> written_sectors_; ///< of the destination, by node
 };
 
 } // namespace twinsite::operations

@@ -299,6 +299,69 @@ TEST(BusyDiskMove, is_aborted_if_the_copy_cannot_catch_up) {
     EXPECT_THAT(error, HasSubstr("stays on its old disk"));
 }
 
+/// Lets CHANGE replace the output of each program that runs in a session.
+void intercept(InitiatorHosts& hosts,
+               const std::function<void(const std::string& line, std::string& output)>& change) {
+    hosts.nodes.on_session = [change, open = hosts.nodes.on_session](const std::string& node) {
+        const auto inner = std::make_shared<Session>(open(node).value());
+        return Session::over(node, [change, inner](const Session::Words& request) {
+            auto reply = inner->ask(request);
+            if (reply && request[0] == "run") {
+                change(join(request, " "), reply->front());
+            }
+            return reply;
+        });
+    };
+}
+
+TEST(BusyDiskMove, waits_for_as_long_as_the_destination_is_being_zeroed) {
+    for (const bool zeroes : {true, false}) {
+        BusyGuestHosts hosts("unmap");
+        const std::string nearly_done = std::exchange(hosts.progress, "cur=0 end=0");
+        const Deadline zeroed = hosts.env.deadline(std::chrono::minutes(25));
+        int sectors = 0;
+        intercept(hosts, [&](const std::string& line, std::string& output) {
+            if (line.ends_with("/sys/block/drbd1/stat")) {
+                ++sectors;
+                output = fmt::format("1 0 {} 0 1 0 {} 0 0 0 0\n", sectors, zeroes ? sectors : 0);
+            }
+            hosts.progress = zeroed.passed(hosts.clock) ? nearly_done : hosts.progress;
+        });
+        const std::string error = hosts.attempt(MoveDiskRequest{"web", "red/v1"});
+        EXPECT_EQ(error.empty(), zeroes) << error;
+        EXPECT_EQ(error.find("no progress") == std::string::npos, zeroes) << error;
+    }
+}
+
+TEST(MultipathDisks, a_thin_destination_needs_room_for_the_whole_disk) {
+    constexpr std::int64_t gib = std::int64_t{1} << 30;
+    InitiatorHosts hosts;
+    hosts.add_green();
+    hosts.restart_with_failover_settings();
+    hosts.failing_verb = "blockcopy";
+    std::string volumes = fmt::format("LVM2_LV_FULL_NAME=vg0/thin|LVM2_LV_SIZE={}|"
+                                      "LVM2_DATA_PERCENT=1|LVM2_CHUNK_SIZE=65536\n",
+                                      10 * gib);
+    for (const char* name : {"v0", "v1", "green"}) {
+        volumes += fmt::format("LVM2_LV_PATH=/dev/vg0/{0}|LVM2_LV_NAME={0}|LVM2_VG_NAME=vg0|"
+                               "LVM2_SEGTYPE=thin|LVM2_POOL_LV=thin|LVM2_LV_ATTR=Vwi-aotz--|"
+                               "LVM2_DISCARDS=passdown|LVM2_DATA_PERCENT=1|LVM2_LV_SIZE={1}\n",
+                               name, 24 * gib);
+    }
+    intercept(hosts, [&](const std::string& line, std::string& output) {
+        if (line.find(" lvs ") != std::string::npos) {
+            output = volumes;
+        } else if (line.find("domblkinfo") != std::string::npos) {
+            output = fmt::format("Capacity: {}", 24 * gib);
+        } else if (line.ends_with("/size")) {
+            output = std::to_string(24 * gib / 512);
+        }
+    });
+    EXPECT_THAT(hosts.attempt(MoveDiskRequest{"web", "green"}), HasSubstr("not enough space"));
+    EXPECT_THAT(hosts.disk_events, Not(Contains("blockcopy")));
+    EXPECT_THAT(hosts.attempt(MoveDiskRequest{"web", "red/v1"}), HasSubstr("injected"));
+}
+
 TEST(MultipathDisks, grow_on_the_host_only_after_both_targets) {
     InitiatorHosts hosts;
     hosts.add_green();
