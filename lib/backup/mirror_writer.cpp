@@ -70,6 +70,32 @@ std::vector<ByteRange> differing_ranges(const BlockComparison& block,
     return ranges;
 }
 
+struct ClusterWrites {
+    std::vector<ByteRange> all;      ///< a new cluster counts as a whole
+    std::vector<ByteRange> in_place; ///< without new clusters
+};
+
+ClusterWrites cluster_writes(const std::vector<ByteRange>& ranges, std::string_view found,
+                             std::int64_t cluster_bytes) {
+    if (cluster_bytes == 0) {
+        return {ranges, ranges};
+    }
+    const auto cluster = static_cast<std::size_t>(cluster_bytes);
+    ClusterWrites writes;
+    for (const ByteRange& range : ranges) {
+        for (std::size_t at = range.begin / cluster * cluster; at < range.end; at += cluster) {
+            if (found.substr(at, cluster).find_first_not_of('\0') == std::string_view::npos) {
+                writes.all.push_back({at, at + cluster});
+            } else {
+                writes.all.push_back(
+                    {std::max(at, range.begin), std::min(at + cluster, range.end)});
+                writes.in_place.push_back(writes.all.back());
+            }
+        }
+    }
+    return writes;
+}
+
 /// Counts the chunks that ascending ranges touch.
 struct ChunkCounter {
     std::int64_t bytes = 0;
@@ -109,10 +135,12 @@ Result<std::vector<WriteEstimate>> estimate_writes(const Image& image, const Mir
         const auto ranges = differing_ranges(block, block.found, target.piece_bytes);
         for (std::size_t i = 0; i < count; ++i) {
             const std::int64_t chunk = std::max<std::int64_t>(1, target.replicas[i].chunk_bytes);
-            written[i].add(block.position, ranges, chunk);
+            const std::string& found = block.found[i];
+            const auto own = differing_ranges(block, {&found, 1}, target.piece_bytes);
+            written[i].add(block.position, cluster_writes(ranges, found, target.cluster_bytes).all,
+                           chunk);
             differing[i].add(block.position,
-                             differing_ranges(block, {&block.found[i], 1}, target.piece_bytes),
-                             chunk);
+                             cluster_writes(own, found, target.cluster_bytes).in_place, chunk);
         }
     }
     std::vector<WriteEstimate> estimates(count);

@@ -20,12 +20,14 @@ struct MirrorTarget {
     std::int64_t piece_bytes = 4096;
     std::function<Status()> before_write{}; ///< for each block that differs; an error stops it
     std::function<void(std::int64_t done_bytes)> progress{};
+    /// Of an image file. A write to a cluster that reads as zeros may allocate all of it.
+    std::int64_t cluster_bytes = 0;
 };
 
 /// In whole chunks of one replica.
 struct WriteEstimate {
     std::int64_t written_bytes = 0;
-    std::int64_t differing_bytes = 0; ///< the remainder differs only on other replicas
+    std::int64_t differing_bytes = 0; ///< without new clusters and what differs only elsewhere
 };
 
 /// One for each replica. Reads as much as write_mirror(), and writes nothing.

@@ -1,14 +1,9 @@
 #include "lib/operations/disks/image_exports.hpp"
 
-#include "lib/operations/disks/datastore_images.hpp"
-
-#include <twinsite/backup/mirror_writer.hpp>
 #include <twinsite/base/datastore_layout.hpp>
 #include <twinsite/base/json_input.hpp>
 #include <twinsite/base/text.hpp>
-#include <twinsite/operations/disks/space.hpp>
 #include <twinsite/operations/json.hpp>
-#include <twinsite/site/datastore.hpp>
 
 #include <fmt/format.h>
 
@@ -20,24 +15,9 @@ namespace {
 
 constexpr std::chrono::hours longest_export_silence{1};
 constexpr std::chrono::minutes image_scan_timeout{30};
-constexpr std::int64_t qcow2_cluster_bytes = 65536;
 
 Result<std::string> trimmed_output(Session& node, Session::Words argv) {
     return node.run(std::move(argv)).map([](const auto& text) { return std::string(trim(text)); });
-}
-
-bool is_reusable_image(Environment& env, const NamedDisk& image, const std::string& format,
-                       std::int64_t bytes) {
-    if (image_capacity(env, image, format).value_or(0) < bytes) {
-        return false;
-    }
-    const auto check =
-        env.remote.run(env.node, {{"qemu-img", "check", "-q", "-f", format, "-r", "leaks",
-                                   site::image_path(*image.lun, image.file)},
-                                  {},
-                                  image_scan_timeout});
-    constexpr int format_has_no_checks = 63;
-    return check && (check->ok() || check->exit_code == format_has_no_checks);
 }
 
 } // namespace
@@ -157,36 +137,6 @@ std::vector<backup::BlockState> allocated_blocks(const ExportedImage& image) {
         {"qemu-img", "map", "--output=json", "-f", image.format, image.file}, {},
         image_scan_timeout);
     return allocated_blocks(map.value_or(""), image.bytes);
-}
-
-Status write_image_file(Environment& env, const backup::Image& contents,
-                        const site::DomainDisk& disk) {
-    const NamedDisk image{disk.lun, disk.volume, disk.file};
-    const std::string format = disk.format.empty() ? "qcow2" : disk.format;
-    if (disk.format.empty() || !is_reusable_image(env, image, format, contents.bytes)) {
-        TRY(create_image(env, image, contents.bytes, format));
-    }
-    Session here = TRY(env.remote.open_session(env.node));
-    const std::string path = site::image_path(*disk.lun, disk.file);
-    const ExportedImage raw = TRY(ImageExports().open(here, path, format, true));
-    NodeSessions nodes(env);
-    Deadline next_check = env.deadline({});
-    backup::MirrorTarget target{{{raw.device}}, qcow2_cluster_bytes};
-    target.before_write = [&]() -> Status {
-        if (next_check.passed(env.clock)) {
-            TRY(check_datastore_room(env, image, 0));
-            TRY(check_space(nodes, *disk.volume, 0));
-            next_check = env.deadline(std::chrono::seconds(2));
-        }
-        return {};
-    };
-    target.progress = [&](std::int64_t done) {
-        report_bytes(env, env.node, contents.name, done, contents.bytes);
-    };
-    env.reporter.activity(
-        env.node, fmt::format("write {} ({}) to {}", contents.name, in_mib(contents.bytes), path));
-    TRY(backup::write_mirror(contents, target).map([](std::int64_t) {}));
-    return here.undo();
 }
 
 } // namespace twinsite::operations

@@ -43,9 +43,4 @@ private:
 std::vector<backup::BlockState> allocated_blocks(std::string_view map, std::int64_t bytes);
 std::vector<backup::BlockState> allocated_blocks(const ExportedImage& image);
 
-/// Overwrites the image file DISK. One that is missing, damaged or too small is created again, and
-/// so is one without a format, which no domain uses.
-Status write_image_file(Environment& env, const backup::Image& contents,
-                        const site::DomainDisk& disk);
-
 } // namespace twinsite::operations

@@ -1,7 +1,7 @@
 #include "lib/operations/disks/image_writes.hpp"
 
 #include "lib/operations/disks/datastore_images.hpp"
-#include "lib/operations/disks/image_exports.hpp"
+#include "lib/operations/disks/file_writes.hpp"
 
 #include <twinsite/base/tool_commands.hpp>
 #include <twinsite/operations/grants.hpp>
@@ -35,6 +35,14 @@ std::map<std::string, std::int64_t> preserved_in(const ReplicaSpace& replica,
     return preserved;
 }
 
+/// A thick snapshot must save whatever is written, even if it has not changed.
+std::int64_t piece_bytes_for(const std::vector<ReplicaSpace>& replicas, bool is_rollback) {
+    const bool has_snapshot = std::ranges::any_of(replicas, [](const ReplicaSpace& each) {
+        return !each.lvm.thick_snapshots_of(each.disk).empty();
+    });
+    return has_snapshot || is_rollback ? smallest_snapshot_chunk : smallest_thin_chunk;
+}
+
 } // namespace
 
 Result<backup::Copy> replica_state(Session& node, const site::Lun& lun) {
@@ -56,8 +64,7 @@ Status ImageWrites::add(const backup::Image& image, const site::DomainDisk& disk
                                 disk.place, client->initiator));
     }
     if (!disk.file.empty()) {
-        files_.emplace_back(image, disk);
-        return image_allocation(env_, {disk.lun, disk.volume, disk.file}).map([](const auto&) {});
+        return add_file(image, disk);
     }
     if (disk.lun->is_datastore()) {
         return fail(ErrorKind::conflict,
@@ -70,7 +77,7 @@ Status ImageWrites::add(const backup::Image& image, const site::DomainDisk& disk
     Session* promoted = TRY(nodes_.open(name));
     const std::int64_t room = TRY(disk.bytes > 0 ? disk.bytes : size_of(*promoted, *disk.volume));
     TRY(check_fits({disk.lun, disk.volume}, room, image.bytes));
-    Write write{image, disk.lun, disk.volume};
+    Write write{image, disk};
     // Other slices of the volume may belong to running VMs.
     const site::ResourceState* target = live.state.resource(site::target_id(disk.lun->name));
     write.revokes_grants = !shares_volume && target != nullptr && !target->running.empty();
@@ -79,10 +86,8 @@ Status ImageWrites::add(const backup::Image& image, const site::DomainDisk& disk
     write.space = TRY(replica_space(nodes_, *disk.volume));
     auto& replicas = write.target.replicas;
     replicas.push_back({{promoted, disk.volume->device, disk.offset}});
-    bool has_snapshot = !sources_.empty();
     for (const ReplicaSpace& replica : write.space) {
         const std::int64_t chunk = replica.lvm.chunk_bytes(replica.disk);
-        has_snapshot |= !replica.lvm.thick_snapshots_of(replica.disk).empty();
         const auto state = replica_state(*replica.node, *disk.lun);
         if (replica.node != promoted && state && state->current) {
             replicas.push_back({{replica.node, replica.disk, disk.offset}, chunk});
@@ -90,14 +95,33 @@ Status ImageWrites::add(const backup::Image& image, const site::DomainDisk& disk
             replicas.front().chunk_bytes = std::max(replicas.front().chunk_bytes, chunk);
         }
     }
-    write.target.piece_bytes = has_snapshot ? smallest_snapshot_chunk : smallest_thin_chunk;
+    write.target.piece_bytes = piece_bytes_for(write.space, !sources_.empty());
     write.estimates.assign(replicas.size(), {.written_bytes = image.bytes});
+    writes_.push_back(std::move(write));
+    return {};
+}
+
+Status ImageWrites::add_file(const backup::Image& image, const site::DomainDisk& disk) {
+    TRY(image_allocation(env_, {disk.lun, disk.volume, disk.file}).map([](const auto&) {}));
+    Write write{image, disk};
+    write.space = TRY(replica_space(nodes_, *disk.volume));
+    std::int64_t& chunk = write.target.replicas.emplace_back().chunk_bytes;
+    for (const ReplicaSpace& replica : write.space) {
+        chunk = std::max(chunk, replica.lvm.chunk_bytes(replica.disk));
+    }
+    write.target.piece_bytes = piece_bytes_for(write.space, !sources_.empty());
+    write.target.progress = [this, what = image.name, total = image.bytes](std::int64_t done) {
+        report_bytes(env_, env_.node, what, done, total);
+    };
+    write.estimates = {{.written_bytes = image.bytes}};
     writes_.push_back(std::move(write));
     return {};
 }
 
 Status ImageWrites::check_estimates() const {
     std::map<std::pair<const Session*, std::string>, std::vector<std::int64_t>> pools;
+    // Several images or slices may be on one volume, and so share its snapshots.
+    std::map<std::pair<const Session*, std::string>, backup::WriteEstimate> totals;
     for (const Write& write : writes_) {
         for (const ReplicaSpace& replica : write.space) {
             backup::WriteEstimate estimate = write.estimates.front();
@@ -106,8 +130,13 @@ Status ImageWrites::check_estimates() const {
                     estimate = write.estimates[i];
                 }
             }
-            TRY(replica.check(estimate.written_bytes,
-                              preserved_in(replica, sources_, estimate.differing_bytes)));
+            backup::WriteEstimate& total = totals[{replica.node, replica.disk}];
+            total.written_bytes += estimate.written_bytes;
+            total.differing_bytes += estimate.differing_bytes;
+            const std::int64_t reserve =
+                write.disk.file.empty() ? 0 : file_write_reserve(write.image);
+            TRY(replica.check(total.written_bytes + reserve,
+                              preserved_in(replica, sources_, total.differing_bytes)));
             const deploy::LogicalVolume* volume = replica.lvm.find(replica.disk);
             if (volume != nullptr && volume->thin()) {
                 auto& demands = pools[{replica.node, volume->pool}];
@@ -121,19 +150,19 @@ Status ImageWrites::check_estimates() const {
 
 Status ImageWrites::check_room_for_files() const {
     std::map<const site::Lun*, std::int64_t> needed;
-    for (const auto& [image, disk] : files_) {
-        const NamedDisk to{disk.lun, disk.volume, disk.file};
+    for (const Write& write : writes_) {
+        const backup::Image& image = write.image;
+        const NamedDisk to{write.disk.lun, write.disk.volume, write.disk.file};
+        if (to.file.empty()) {
+            continue;
+        }
         std::int64_t growth = image.bytes - TRY(image_allocation(env_, to)).value_or(0);
         const auto check = [&] {
             return check_datastore_room(env_, to,
                                         needed[to.lun] + std::max<std::int64_t>(growth, 0));
         };
         if (!check()) {
-            for (std::int64_t block = 0; block < image.blocks(); ++block) {
-                growth -= TRY(image.digest(block)) == backup::zero_block_digest()
-                              ? backup::block_size
-                              : 0;
-            }
+            growth -= image.bytes - TRY(nonzero_bytes(image));
             TRY(check());
         }
         needed[to.lun] += std::max<std::int64_t>(growth, 0);
@@ -148,36 +177,47 @@ Status ImageWrites::check_space() {
     }
     for (Write& write : writes_) {
         env_.reporter.activity(env_.node, "calculate the space needed for " + write.image.name);
-        write.estimates = TRY(backup::estimate_writes(write.image, write.target));
+        if (write.disk.file.empty()) {
+            write.estimates = TRY(backup::estimate_writes(write.image, write.target));
+        } else {
+            write.estimates = {
+                TRY(estimate_image_file(env_, write.image, write.disk, write.target))};
+        }
     }
     for (Write& write : writes_) {
-        write.space = TRY(replica_space(nodes_, *write.volume));
+        write.space = TRY(replica_space(nodes_, *write.disk.volume));
     }
     return check_estimates();
 }
 
-Status ImageWrites::write() {
-    for (const auto& [image, disk] : files_) {
-        if (const Status written = write_image_file(env_, image, disk); !written) {
-            return fail(written.error().in("not finished, run it again"));
+Status ImageWrites::write_volume(const Write& write) {
+    const site::DomainDisk& disk = write.disk;
+    TRY(write.revokes_grants ? revoke_grants(env_, *disk.lun, *disk.volume) : Status());
+    backup::MirrorTarget target = write.target;
+    TimePoint next_check = env_.clock.now();
+    target.before_write = [&]() -> Status {
+        if (env_.clock.now() >= next_check) {
+            TRY(operations::check_space(nodes_, *disk.volume, 0));
+            next_check = env_.clock.now() + space_check_interval;
         }
-    }
+        return {};
+    };
+    const backup::Device& device = target.replicas.front().device;
+    env_.reporter.activity(device.session->name(),
+                           fmt::format("write {} ({}) to {}", write.image.name,
+                                       in_mib(write.image.bytes), device.path));
+    return backup::write_mirror(write.image, target).map([](std::int64_t) {});
+}
+
+Status ImageWrites::write() {
+    // Files first: only their locks reveal a user outside libvirt.
+    std::stable_partition(writes_.begin(), writes_.end(),
+                          [](const Write& each) { return !each.disk.file.empty(); });
     for (const Write& write : writes_) {
-        TRY(write.revokes_grants ? revoke_grants(env_, *write.lun, *write.volume) : Status());
-        backup::MirrorTarget target = write.target;
-        TimePoint next_check = env_.clock.now();
-        target.before_write = [&]() -> Status {
-            if (env_.clock.now() >= next_check) {
-                TRY(operations::check_space(nodes_, *write.volume, 0));
-                next_check = env_.clock.now() + space_check_interval;
-            }
-            return {};
-        };
-        const backup::Device& device = target.replicas.front().device;
-        env_.reporter.activity(device.session->name(),
-                               fmt::format("write {} ({}) to {}", write.image.name,
-                                           in_mib(write.image.bytes), device.path));
-        if (const auto written = backup::write_mirror(write.image, target); !written) {
+        const Status written = write.disk.file.empty() ? write_volume(write)
+                                                       : write_image_file(nodes_, write.image,
+                                                                          write.disk, write.target);
+        if (!written) {
             return fail(written.error().in("not finished, run it again"));
         }
     }

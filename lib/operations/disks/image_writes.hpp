@@ -27,23 +27,23 @@ public:
     Status write();
 
 private:
+    Status add_file(const backup::Image& image, const site::DomainDisk& disk);
     [[nodiscard]] Status check_room_for_files() const;
     struct Write {
         backup::Image image;
-        const site::Lun* lun = nullptr;
-        const site::Volume* volume = nullptr;
+        site::DomainDisk disk;
         bool revokes_grants = false;
         std::vector<ReplicaSpace> space{};
         backup::MirrorTarget target{};
         std::vector<backup::WriteEstimate> estimates{}; ///< for each of the target's replicas
     };
     [[nodiscard]] Status check_estimates() const;
+    Status write_volume(const Write& write);
 
     Environment& env_;
     NodeSessions& nodes_;
     std::vector<backup::Snapshot> sources_;
     std::vector<Write> writes_;
-    std::vector<std::pair<backup::Image, site::DomainDisk>> files_; ///< on datastores
 };
 
 } // namespace twinsite::operations

@@ -98,7 +98,7 @@ class Datastores(unittest.TestCase):
         sh(f"qemu-img create -f qcow2 {ONE}/a.qcow2 1M")
 
     def create(self, name):
-        sh(f"mkfs.ext4 -qF {STORES[name][0]}")
+        sh(f"mkfs.ext4 -qF -E lazy_itable_init=0 {STORES[name][0]}")
         self.addCleanup(withdraw, name)
         serve(name)
         self.addCleanup(agent, "nfs-mount", "stop", name)
@@ -190,6 +190,42 @@ class Datastores(unittest.TestCase):
         self.guest(ONE)
         self.assertIn("Is another process using the image", sh(f"! {restore}").stdout)
         self.assertNotIn("twinsite-image", sh("ls /var/tmp; dmsetup ls; losetup").stdout)
+
+    def snapshot_of_a_full_image(self):
+        """The image is larger than the snapshot."""
+        image = f"{ONE}/a.qcow2"
+        sh(f"qemu-img create -f qcow2 {image} 24M && qemu-io -n -c 'write -P 1 0 24M' {image} && cp {image} /root/expected")
+        sh(f"sync -f {image} /mnt/one && twinsite snapshot create a before")
+        self.addCleanup(sh, "lvremove -y --select origin=one")
+        self.addCleanup(Path(os.environ["CIB_file"]).write_text, CIB)
+        return image
+
+    def test_a_rollback_of_scattered_writes_fits_into_its_snapshot(self):
+        image = self.snapshot_of_a_full_image()
+        sh(f"seq -f 'write -q -P 2 %gk 4k' 0 64 24575 | qemu-io -n {image}")
+        sh(f"twinsite snapshot rollback a before --yes && qemu-img compare {image} /root/expected")
+
+    def test_a_rollback_that_would_overflow_its_snapshot_writes_nothing(self):
+        image = self.snapshot_of_a_full_image()
+        for damage in (f"qemu-io -n -c 'write -z 0 24M' {image}", f"qemu-io -n -f raw -c 'write 0 4k' {image}"):
+            sh(f"{damage} && cp {image} /root/damaged")
+            self.assertIn("not enough space in snapshot", sh("! twinsite snapshot rollback a before --yes").stdout)
+            sh(f"cmp {image} /root/damaged")
+        sh("lvextend -L 60m vg0/one+vm.a+before")
+        sh(f"twinsite snapshot rollback a before --yes && qemu-img compare {image} /root/expected")
+
+    def test_a_rollback_stops_before_other_writes_overflow_its_snapshot(self):
+        image = self.snapshot_of_a_full_image()
+        sh(f"lvextend -L 40m vg0/one+vm.a+before && qemu-io -n -c 'write -z 0 24M' {image}")
+        # Another guest writes after the estimate, when the image is opened for writing.
+        wrapper = Path("/usr/local/bin/qemu-storage-daemon")
+        wrapper.write_text(f"""#!/bin/sh
+            case "$*" in *writable?:true*) dd if=/dev/urandom of={ONE}/other bs=1M count=16 conv=fsync; rm "$0";; esac
+            exec /usr/bin/qemu-storage-daemon "$@" """)
+        wrapper.chmod(0o755)
+        rollback = "twinsite snapshot rollback a before --yes"
+        self.assertRegex(sh(f"! PATH={wrapper.parent}:$PATH {rollback}").stdout, "not finished.*not enough space in snapshot")
+        sh(f"lvextend -L 64m vg0/one+vm.a+before && {rollback} && qemu-img compare {image} /root/expected")
 
     def test_the_grace_period_does_not_wait_for_a_lost_host(self):
         self.isolated_guest()
