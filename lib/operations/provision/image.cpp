@@ -1,6 +1,7 @@
 #include "lib/operations/provision/image.hpp"
 
 #include "lib/operations/multipath/volumes.hpp"
+#include "lib/operations/provision/image_integrity.hpp"
 
 #include <twinsite/base/file.hpp>
 #include <twinsite/base/json_input.hpp>
@@ -15,6 +16,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <array>
 #include <fstream>
 #include <nlohmann/json.hpp>
@@ -26,8 +28,9 @@ namespace {
 constexpr std::chrono::minutes image_query_timeout{10};
 constexpr std::chrono::minutes volume_export_timeout{2};
 constexpr std::chrono::seconds fabric_probe_timeout{20};
+constexpr std::int64_t largest_text_file = 1 << 20;
 
-/// VERB: info, measure or check.
+/// VERB: info or measure.
 process::Command image_query(std::vector<std::string> verb, const std::string& path) {
     verb.insert(verb.begin(), "qemu-img");
     verb.insert(verb.end(), {"--output=json", "--", path});
@@ -38,7 +41,6 @@ Result<Json> image_report(Environment& env, const process::Command& command,
                           Milliseconds timeout = image_query_timeout) {
     const auto output = TRY(env.commands.run(command, env.deadline(timeout)));
     Json report = try_parse_json<Json>(output.out);
-    // "check" prints its report and fails if it finds anything.
     if (!report.is_object()) {
         return fail(ErrorKind::invalid_config, one_line(trim(output.err), 600));
     }
@@ -52,15 +54,16 @@ Status check_image_is_unpacked(const std::string& path) {
         std::string_view bytes;
         std::string_view unpack;
     };
-    constexpr std::array<Signature, 9> signatures{{{0, "\x1f\x8b\x08", "gunzip"},
-                                                   {0, "\3757zXZ", "unxz"},
-                                                   {0, "\x28\xb5\x2f\xfd", "unzstd"},
-                                                   {0, "BZh", "bunzip2"},
-                                                   {0, "\x04\x22\x4d\x18", "unlz4"},
-                                                   {0, "\x89LZO", "lzop -d"},
-                                                   {0, "PK\x03\x04", "unzip"},
-                                                   {0, "7z\xbc\xaf\x27\x1c", "7z x"},
-                                                   {257, "ustar", "tar xf"}}};
+    constexpr std::array<Signature, 10> signatures{{{0, "\x1f\x8b\x08", "gunzip"},
+                                                    {0, "\3757zXZ", "unxz"},
+                                                    {0, "\x28\xb5\x2f\xfd", "unzstd"},
+                                                    {0, "BZh", "bunzip2"},
+                                                    {0, "\x04\x22\x4d\x18", "unlz4"},
+                                                    {0, "\x89LZO", "lzop -d"},
+                                                    {0, "PK\x03\x04", "unzip"},
+                                                    {0, "7z\xbc\xaf\x27\x1c", "7z x"},
+                                                    {0, {"VMA\0", 4}, "vma extract"},
+                                                    {257, "ustar", "tar xf"}}};
     std::error_code error;
     const auto status = std::filesystem::status(path, error);
     if (!is_regular_file(status) && !is_block_file(status)) {
@@ -77,6 +80,14 @@ Status check_image_is_unpacked(const std::string& path) {
         }
     }
     return {};
+}
+
+/// Such as a VM's description, or the error page of a failed download.
+bool is_text_file(const std::string& path) {
+    const auto content = read_file(path, largest_text_file);
+    return content && std::ranges::all_of(*content, [](unsigned char byte) {
+               return byte >= ' ' || (byte >= '\t' && byte <= '\r');
+           });
 }
 
 Result<SourceImage> read_image_facts(Environment& env, const std::string& name) {
@@ -103,13 +114,15 @@ Result<SourceImage> read_image_facts(Environment& env, const std::string& name) 
     if (image.bytes <= 0) {
         return fail(ErrorKind::invalid_config, "it is empty; download or copy it again");
     }
-    if (image.format == "qcow2") { // the missing end of one would silently read as zeros
-        const Json check = TRY(image_report(env, image_query({"check"}, image.path)));
-        if (check.value("corruptions", 0) > 0 || check.value("check-errors", 0) > 0) {
-            return fail(
-                ErrorKind::invalid_config,
-                "it is truncated or damaged (see \"qemu-img check\"); download or copy it again");
-        }
+    if (image.format == "raw" && image.bytes < largest_text_file && is_text_file(image.path)) {
+        return fail(ErrorKind::invalid_config,
+                    "it is a text file, not a disk image; for a VMX or OVF file, use \"twinsite vm "
+                    "import\"");
+    }
+    if (const Status whole = check_image_is_whole(env, image.path, info); !whole) {
+        const bool is_damaged = whole.error().kind == ErrorKind::invalid_config;
+        return fail(whole.error().kind,
+                    whole.error().message + (is_damaged ? "; download or copy it again" : ""));
     }
     // As qcow2, it would occupy little more than its data.
     const Json sizes = TRY(image_report(env, image_query({"measure", "-O", "qcow2"}, image.path)));

@@ -1,5 +1,7 @@
 #include "lib/operations/vmware/source.hpp"
 
+#include "lib/operations/provision/image_integrity.hpp"
+
 #include <twinsite/base/file.hpp>
 #include <twinsite/base/json_input.hpp>
 #include <twinsite/base/text.hpp>
@@ -47,7 +49,6 @@ struct VmdkFacts {
     std::vector<SourcePath> files; ///< with its extents and the parents of a snapshot
 };
 
-/// QEMU would read the missing end of a truncated file as zeros.
 Result<VmdkFacts> inspect_vmdk(Environment& env, const SourcePath& file) {
     const std::string problem = "the disk is damaged or unsupported";
     const std::string printed = TRY(query_source(
@@ -63,15 +64,13 @@ Result<VmdkFacts> inspect_vmdk(Environment& env, const SourcePath& file) {
         facts.files.emplace_back(name);
         for (const Json& extent :
              layer.value(Json::json_pointer("/format-specific/data/extents"), Json::array())) {
-            const SourcePath& part = facts.files.emplace_back(extent.value("filename", ""));
-            std::error_code no_size;
-            if (!extent.contains("cluster-size") &&
-                file_size(part, no_size) < extent.value("virtual-size", std::uintmax_t{0})) {
-                return damaged_source(part.string() + " is truncated");
-            }
+            facts.files.emplace_back(extent.value("filename", ""));
         }
-        static_cast<void>(TRY(
-            query_source(env, {"qemu-img", "check", "-f", "vmdk", name}, name + " is damaged")));
+        if (const Status whole = check_image_is_whole(env, name, layer); !whole) {
+            return whole.error().kind == ErrorKind::invalid_config
+                       ? damaged_source(whole.error().message)
+                       : fail(whole.error());
+        }
     }
     return facts.bytes > 0 ? Result<VmdkFacts>(facts) : damaged_source(file.string() + " is empty");
 }

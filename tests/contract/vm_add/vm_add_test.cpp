@@ -148,6 +148,38 @@ TEST_F(VmCommands, bad_input_is_refused_before_anything_is_written) {
         cmp -n 64M volume /dev/zero)sh");
 }
 
+TEST_F(VmCommands, a_truncated_image_of_any_format_is_refused) {
+    expect_success(R"sh(
+        new='--like rot --site rz1 --image'
+        check() { # IMAGE FILE
+            twinsite vm add db $new $1 --dry-run >out 2>&1
+            for size in -4096 2M; do
+                truncate -s $size $2
+                refuses 'cannot import.*\(truncated\|Could not open\)' $new $1
+            done
+        }
+        head -c 8M /dev/urandom >full.raw
+        for format in qcow2 qed vdi vpc vhdx parallels vmdk; do
+            qemu-img convert -O $format $([ $format != vpc ] || echo -o force_size) full.raw a.$format
+            check a.$format a.$format
+        done
+        for each in monolithicFlat:-flat twoGbMaxExtentFlat:-f001 twoGbMaxExtentSparse:-s001; do
+            qemu-img convert -O vmdk -o subformat=${each%:*} full.raw b.vmdk
+            check b.vmdk b${each#*:}.vmdk
+        done
+        for label in dos gpt; do
+            truncate -s 8M $label.raw
+            echo 2048,8192 | sfdisk -q --label $label $label.raw
+            truncate -s 5M $label.raw
+            check $label.raw $label.raw
+        done
+        echo 'config.version = "8"' >web.vmx
+        refuses 'text file' $new web.vmx
+        printf 'VMA\0\0\0\0\1' | cat - full.raw >backup.vma
+        refuses 'vma extract' $new backup.vma
+        test ! -s /log)sh");
+}
+
 TEST_F(VmCommands, a_killed_import_leaves_no_vm_and_no_writer_and_is_resumed) {
     expect_success(R"sh(
         printf '%s\n' '#!/bin/bash' '[ $1 = convert ] || exec /usr/bin/qemu-img "$@"' \

@@ -69,7 +69,7 @@ TEST(VmImport, a_damaged_source_changes_nothing) {
         truncate -s 7M 'vm/data 1-flat.vmdk'
         refuses 'flat.vmdk is truncated' vm/guest.vmx
         truncate -s 500K vm/system.vmdk
-        refuses 'system.vmdk is damaged' vm/guest.vmx
+        refuses 'system.vmdk is truncated or damaged' vm/guest.vmx
         touch vm/guest.vmx.lck
         refuses 'the VM is running' vm/guest.vmx
         cmp before /etc/twinsite/topology.json

@@ -90,6 +90,9 @@ private:
                 << R"({"type": "warning", "message": "no display driver"})" << '\n';
             return on_conversion();
         }
+        if (std::ranges::count(argv, "map") > 0) {
+            return {0, "[]", ""};
+        }
         const std::string info =
             fmt::format(R"({{"virtual-size": 33554432, "filename": {:?}}})", argv.back());
         return {0, std::ranges::count(argv, "--backing-chain") > 0 ? "[" + info + "]" : info, ""};
