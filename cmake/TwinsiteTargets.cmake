@@ -130,10 +130,11 @@ function(twinsite_test_code)
   endforeach()
 endfunction()
 
-# twinsite_test(NAME LABEL unit|contract|recorded|host|cluster [BESIDE_OTHERS | OWN_LOCK] SOURCES ... LINK ...)
-# One executable per concept; every TEST in it is one ctest test.
+# twinsite_test(NAME LABEL unit|contract|recorded|host|cluster [BESIDE_OTHERS | OWN_LOCK] [FILTER pattern]
+#               SOURCES ... LINK ...)
+# One executable per concept; every TEST in it that FILTER admits is one ctest test.
 function(twinsite_test name)
-  cmake_parse_arguments(ARG "BESIDE_OTHERS;OWN_LOCK" "LABEL;TIMEOUT" "SOURCES;LINK" ${ARGN})
+  cmake_parse_arguments(ARG "BESIDE_OTHERS;OWN_LOCK" "LABEL;TIMEOUT;FILTER" "SOURCES;LINK" ${ARGN})
   if(NOT ARG_TIMEOUT)
     set(ARG_TIMEOUT 60)
   endif()
@@ -155,6 +156,7 @@ function(twinsite_test name)
   gtest_discover_tests(
     ${target}
     TEST_PREFIX ${ARG_LABEL}.
+    TEST_FILTER ${ARG_FILTER}
     DISCOVERY_TIMEOUT 60 NO_PRETTY_VALUES
     PROPERTIES LABELS ${ARG_LABEL} TIMEOUT ${ARG_TIMEOUT} ${lock})
 endfunction()

@@ -55,7 +55,31 @@ protected:
     }
 };
 
-TEST_F(Lio, starts_serves_and_stops) {
+/// For tests that start no daemon and stop their targets. The program itself runs in the node.
+class LioShared : public Lio {
+protected:
+    void SetUp() override {
+        if (!std::filesystem::exists(script)) {
+            GTEST_SKIP() << "runs only in a node: ctest -R host.LioShared";
+        }
+        ASSERT_EQ(in_node("left; dmsetup remove_all &>/dev/null; losetup --detach-all;"
+                          "blockdev --setrw /dev/ubda; rm -rf /tmp/* /run/twinsite"),
+                  "")
+            << "an earlier test has left a target";
+    }
+
+    static std::string in_node(const std::string& text) {
+        const auto output = process::SystemCommandRunner().run(
+            {{script, "exec 2>&1;" + text}, {}, {}},
+            Deadline::after(SystemClock(), Milliseconds(300'000)));
+        return output ? output->out : output.error().message;
+    }
+
+private:
+    static constexpr const char* script = "/lab/share/lio-scenario";
+};
+
+TEST_F(LioShared, starts_serves_and_stops) {
     const std::string out =
         in_node("act monitor; act stop; act start; act start; act monitor;"
                 "OCF_CHECK_LEVEL=10 act monitor; try 0; act stop; act stop; act monitor; try 0;"
@@ -83,7 +107,7 @@ TEST_F(Lio, a_preempted_initiator_stays_locked_out) {
                 HasSubstr("all checks passed"));
 }
 
-TEST_F(Lio, passes_ocf_tester) {
+TEST_F(LioShared, passes_ocf_tester) {
     EXPECT_THAT(in_node("env -u OCF_RESOURCE_INSTANCE ocf-tester -n t -o iqn=$OCF_RESKEY_iqn -o "
                         "luns=$OCF_RESKEY_luns -o portals=$OCF_RESKEY_portals $agent"),
                 HasSubstr("passed all tests"));
@@ -113,7 +137,7 @@ TEST_F(Lio, passes_of_iscsi_test_cu_whatever_the_kernel_passes) {
                out.substr(out.find("passed:"), std::string_view("passed:205 of 230").size()));
 }
 
-TEST_F(Lio, fua_writes_are_flushed_on_a_device_without_fua) {
+TEST_F(LioShared, fua_writes_are_flushed_on_a_device_without_fua) {
     const std::string out = in_node(R"sh(
         modprobe loop; truncate -s 16M /tmp/f; losetup /dev/loop1 /tmp/f
         export OCF_RESKEY_luns=0=/dev/loop1
@@ -126,7 +150,7 @@ TEST_F(Lio, fua_writes_are_flushed_on_a_device_without_fua) {
                 ::testing::ContainsRegex("start=0\nwrite back\n0\n20\nflushes=2[0-9]\nstop=0\n"));
 }
 
-TEST_F(Lio, alua_is_implicit_only_and_a_target_with_the_kernel_defaults_stays_as_it_is) {
+TEST_F(LioShared, alua_is_implicit_only_and_a_target_with_the_kernel_defaults_stays_as_it_is) {
     const std::string out = in_node(R"sh(
         show() {
             iscsi-inq iscsi://127.0.0.1/$OCF_RESKEY_iqn/0 | grep ^TPGS
@@ -143,7 +167,7 @@ TEST_F(Lio, alua_is_implicit_only_and_a_target_with_the_kernel_defaults_stays_as
                                            "start=0\nmonitor=0\nTPGS:1\nfua=1\nstop=0\n"));
 }
 
-TEST_F(Lio, keeps_what_qemu_writes) {
+TEST_F(LioShared, keeps_what_qemu_writes) {
     const std::string out =
         in_node("act start; qemu-io -f raw -c 'write -P 7 0 1M' -c 'read -P 7 0 1M' "
                 "iscsi://127.0.0.1/$OCF_RESKEY_iqn/0; act stop");
@@ -168,7 +192,7 @@ TEST_F(Lio, takes_reservations_and_tells_that_a_stop_loses_them) {
     EXPECT_THAT(out, HasSubstr("registrations for persistent reservations\nstop=0\n"));
 }
 
-TEST_F(Lio, lets_in_whom_it_should_with_chap_both_ways) {
+TEST_F(LioShared, lets_in_whom_it_should_with_chap_both_ways) {
     const std::string out = in_node(
         "umask 077; echo geheim123456 >/tmp/in; echo andersrum1234 >/tmp/out;"
         "echo iqn.x:c eigen ganzeigen1234 >/tmp/own;"
@@ -214,7 +238,7 @@ TEST_F(Lio, a_proof_that_libiscsi_cannot_read_is_told_and_is_no_failure) {
     EXPECT_THAT(out, HasSubstr("stop=0\n"));
 }
 
-TEST_F(Lio, serves_what_the_usual_agents_offer) {
+TEST_F(LioShared, serves_what_the_usual_agents_offer) {
     const std::string out = in_node(
         "truncate -s 16M /tmp/f; export OCF_RESKEY_luns='0=/dev/ubda 3=/dev/ubdb 5=/tmp/f' "
         "OCF_RESKEY_read_only_luns=3 OCF_RESKEY_portals='127.0.0.1:3260 [::1]:3261' "
@@ -238,7 +262,7 @@ TEST_F(Lio, serves_what_the_usual_agents_offer) {
     }
 }
 
-TEST_F(Lio, blocks_and_write_cache_are_as_asked_for) {
+TEST_F(LioShared, blocks_and_write_cache_are_as_asked_for) {
     const std::string out = in_node(
         "truncate -s 16M /tmp/f; export OCF_RESKEY_luns=0=/tmp/f OCF_RESKEY_emulate_write_cache=1 "
         "OCF_RESKEY_lun_attributes='block_size=4096 queue_depth=64'; act start; act monitor;"
@@ -293,7 +317,7 @@ TEST_F(Lio, a_disk_with_larger_sectors_keeps_its_blocks_with_both) {
     EXPECT_THAT(out, HasSubstr("start=0\nmonitor=0\nblocks:4096\nwrote 4096\nstop=0\n"));
 }
 
-TEST_F(Lio, a_read_only_device_is_told_before_a_guest_finds_out) {
+TEST_F(LioShared, a_read_only_device_is_told_before_a_guest_finds_out) {
     const std::string out = in_node(
         "blockdev --setro /dev/ubda; act start; OCF_RESKEY_read_only_luns=0 act start;"
         "OCF_RESKEY_read_only_luns=0 act monitor; act stop; blockdev --setrw /dev/ubda; act start;"
@@ -305,7 +329,7 @@ TEST_F(Lio, a_read_only_device_is_told_before_a_guest_finds_out) {
     EXPECT_THAT(out, HasSubstr("monitor=1\nstop=0\n"));
 }
 
-TEST_F(Lio, names_and_passwords_are_taken_as_people_make_them) {
+TEST_F(LioShared, names_and_passwords_are_taken_as_people_make_them) {
     const std::string out = in_node(
         "umask 077; printf '# of single hosts\\niqn.x:Host_A joe s3cr#et-12345678\\n' >/tmp/own;"
         "export OCF_RESKEY_allowed_initiators=iqn.x:Host_A "
@@ -318,7 +342,7 @@ TEST_F(Lio, names_and_passwords_are_taken_as_people_make_them) {
     EXPECT_THAT(results_in(out), HasSubstr("start=0\nmonitor=0\nin\nrefused\nstop=0\n"));
 }
 
-TEST_F(Lio, a_thin_pool_below_a_lun_is_watched) {
+TEST_F(LioShared, a_thin_pool_below_a_lun_is_watched) {
     const std::string out = in_node(
         // 20 MiB of pool below a LUN that promises 40.
         "modprobe dm-thin-pool; dd if=/dev/zero of=/dev/ubda bs=1M count=4 2>/dev/null; make() { "
@@ -338,7 +362,7 @@ TEST_F(Lio, a_thin_pool_below_a_lun_is_watched) {
     EXPECT_THAT(out, HasSubstr("0 81920 thin 0 ")) << "the discard frees all sectors";
 }
 
-TEST_F(Lio, killed_at_every_change_it_is_made_good_by_stop_and_by_start) {
+TEST_F(LioShared, killed_at_every_change_it_is_made_good_by_stop_and_by_start) {
     const std::string out = in_node("killed_everywhere start 1 mkdir symlink;"
                                     "killed_everywhere stop 1 rmdir unlink;"
                                     "killed_everywhere start 4 write; echo end");
@@ -362,7 +386,7 @@ TEST_F(Lio, twenty_targets_start_and_stop_at_once) {
     EXPECT_THAT(out, Not(HasSubstr(" 1\n")));
 }
 
-TEST_F(Lio, a_stop_that_hangs_in_the_kernel_says_where_and_ends_in_time) {
+TEST_F(LioShared, a_stop_that_hangs_in_the_kernel_says_where_and_ends_in_time) {
     const std::string out = in_node(
         "modprobe dm-mod; size=$(blockdev --getsz /dev/ubda);"
         "echo \"0 $size linear /dev/ubda 0\" | dmsetup create slow || exit 1;"
