@@ -38,7 +38,7 @@ void await_one_disk(Script& script) {
     script.run(admin, "twinsite sync");
     script.run(script.stage().heard_on("rosa"),
                "virsh domblklist rosa | grep $(grep -o 'red/[0-9]' /etc/twinsite/vm/rosa.xml) && "
-               "virsh dumpxml rosa | grep '<initiator' && ! virsh dumpxml rosa | grep '<mirror'");
+               "virsh dumpxml rosa >/tmp/x && grep '<initiator' /tmp/x && ! grep '<mirror' /tmp/x");
     compare_blocks(script, "check-vm rosa");
 }
 

@@ -125,9 +125,12 @@ EventResult falsely_confirmed_dead(Stage& stage) {
         await_success(script, fmt::format("{} has stopped fencing", node), node,
                       "! pgrep -x fence_netpdu");
     }
-    script.run("rz2-a", "corosync-quorumtool -e 3"); // so that two nodes keep quorum
     script.must(script.lab().power("pdu-rz1", "resume"), "the PDU responds");
     script.must(script.lab().power("rz1-a", "off"), "the storage node loses power");
+    // Two of four nodes have no quorum, so the LUN has to wait for the operator.
+    await_success(script, "status names the remedy", "rz2-a", "twinsite status | grep go-live");
+    script.run("rz2-a", "drbdadm role red | grep ^Secondary");
+    script.tell(script.run("rz2-a", "twinsite go-live rz2 --force --yes 2>&1", seconds(180)));
     await_restarts(script, 2);
     await_rejected_login(script, "rz2-a");
 

@@ -60,7 +60,8 @@ public:
         tell(run("rz2-a", fmt::format("dmesg | grep -o 'will sync [0-9]* KB' | "
                                       "awk '{{print}} $3 > {} {{exit 1}}'",
                                       resync_kib)));
-        run("rz2-a", "! cibadmin --query | grep -E 'twinsite-(drain|shutdown)'");
+        run("rz2-a",
+            "cibadmin --query >/tmp/cib && ! grep -E 'twinsite-(drain|shutdown)' /tmp/cib");
     }
 
     std::string output;

@@ -71,7 +71,7 @@ EventResult maintained(Stage& stage) {
                seconds(120));
     type(script, "twinsite maintain --nodes rz1-c --reboot --yes");
     await_whole(script);
-    script.run("rz1-a", "! stonith_admin --history rz1-c | grep -i 'succe'");
+    script.run("rz1-a", "stonith_admin --history rz1-c >/tmp/out && ! grep -i succe /tmp/out");
     script.must(script.so_far(guest).migrations == 2, "it migrates there and back");
     script.must_not_restart();
     return script.done();
@@ -172,7 +172,8 @@ EventResult removed_and_added(Stage& stage) {
     type(script, "sed -i 's/\"host\": \"rz2-c\",//' /etc/twinsite/topology.json && "
                  "twinsite sync --yes && twinsite apply --yes --wait 120");
     type(script, "twinsite node remove rz2-c --confirm rz2-c --yes && "
-                 "! { cibadmin -Q -o configuration; crm_mon -1; } | grep rz2-c");
+                 "{ cibadmin -Q -o configuration && crm_mon -1; } >/tmp/out && "
+                 "! grep rz2-c /tmp/out");
     script.run("rz2-c", "! pidof pacemaker-remoted");
     type(script, "twinsite node add rz2-c like=rz2-b remote=true addr=10.77.1.23 addr=10.77.2.23 "
                  "outlet=pdu-rz2:4 --yes");

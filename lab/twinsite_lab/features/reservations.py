@@ -7,6 +7,7 @@ import functools
 import shlex
 
 from .. import remote
+from ..known_faults import expect_failure
 from .counter import Counter
 from .lab import RECOVERY, Lab, documented, once, require, wait_for
 
@@ -14,6 +15,7 @@ PAGE = "guest-clusters.md"
 MEMBERS = ("db1", "db2")
 TARGET = "target_rz2"
 RESERVATION_CONFLICT = 24  # an exit status of sg3_utils
+WAIT_TIMED_OUT = 124  # of crm_resource
 
 
 def initiator(member: str) -> str:
@@ -34,8 +36,7 @@ def scsi(lab: Lab, member: str, command: str, status: int = 0) -> str:
 
 
 def write(lab: Lab, member: str, status: int = 0) -> None:
-    """--readonly affects only the open mode. Without it, udev would probe the disk afterwards and keep the target busy."""
-    scsi(lab, member, "sh -c 'sg_raw --readonly -s 512 -i /dev/urandom $0 2a 0 0 0 0 0 0 0 1 0'", status)
+    scsi(lab, member, "sh -c 'sg_raw -s 512 -i /dev/urandom $0 2a 0 0 0 0 0 0 0 1 0'", status)
 
 
 def expect_preempted(lab: Lab, site: str) -> None:
@@ -90,18 +91,30 @@ def move(lab: Lab) -> None:
         expect_preempted(lab, site)
 
 
-def suspension(lab: Lab) -> None:
-    """An idle target must stop while its mirror suspends I/O, because a failed stop fences the node."""
+def stops_while_suspended(lab: Lab, busy: bool) -> bool:
+    """Resumes I/O before the stop times out, which would fence the node."""
     node = lab.hosts.location(TARGET)
+    lab.run("udevadm settle", lab.node("server"))
     lab.run("sync --file-system $(cat /sys/kernel/config/target/dbroot)/pr/twinsite-* && drbdadm suspend-io rz2", node)
     try:
+        if busy:
+            scsi(lab, "db1", "sh -c 'setsid -f dd if=/dev/urandom of=$0 count=1 oflag=direct >/dev/null 2>&1; "
+                             "sleep 2; grep [1-9] /sys/block/${0#/dev/}/inflight'")
         lab.run(f"crm_resource --resource {TARGET} --meta --set-parameter target-role --parameter-value Stopped")
-        lab.run("crm_resource --wait --timeout=40s")
-        lab.run("! losetup | grep drbd", node)
+        status = remote.call(lab.admin, "crm_resource --wait --timeout=40s", timeout=90, check=False).returncode
+        require(status in (0, WAIT_TIMED_OUT), f"crm_resource exited with status {status}")
+        stopped = status == 0 and "drbd" not in lab.output("losetup", node)
     finally:
         lab.run("drbdadm resume-io rz2", node)
         lab.run(f"crm_resource --resource {TARGET} --meta --delete-parameter target-role")
+    lab.hosts.settle()
     expect_preempted(lab, "rz2")
+    return bool(stopped)
+
+
+def suspension(lab: Lab) -> None:
+    require(stops_while_suspended(lab, busy=False), "an idle target did not stop while its mirror suspended I/O")
+    expect_failure(stops_while_suspended(lab, busy=True), "a busy target cannot stop while its mirror suspends I/O")
 
 
 def damage(lab: Lab) -> None:

@@ -91,7 +91,7 @@ MEMORY = "sed -i \"s,</name>,&<memory unit='MiB'>16</memory>,\" /etc/twinsite/vm
 STORAGE_ROWS = [
     Row("snapshot create", "rot old", locks=False, setup="\n".join((THIN_HOSTS, FILL, DISK, MEMORY, STOP_ROT))),
     Row("snapshot rollback", "rot old", setup=DAMAGE, proof=RESTORED),
-    Row("snapshot remove", "rot old", proof="! ls /nodes/rz2-a/vg0 | grep old"),
+    Row("snapshot remove", "rot old", proof="ls /nodes/rz2-a/vg0 >/left && ! grep old /left"),
     Row("backup", "rot --to /tmp", locks=False),
     Row("restore", "rot --from /tmp", setup=DAMAGE, proof=RESTORED),
     Row("volume grow", "red/rosa --size 100M", proof="grep -q 262000 /sys/block/drbd1/size"),

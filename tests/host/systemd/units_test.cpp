@@ -60,7 +60,7 @@ TEST_F(Units, the_daemon_comes_with_pacemaker_works_in_its_sandbox_and_is_replac
                 <nvpair id='d' name='force_stop' value='true'/></instance_attributes><operations>
                 <op id='e' name='monitor' interval='1h'/><op id='f' name='start' interval='0' timeout='120s'/></operations></primitive>")");
     await("twinsited status | grep '^a .*domain'");
-    await("! twinsited status | grep 'libvirt is not responding'");
+    await("twinsited status >/tmp/status && ! grep 'libvirt is not responding' /tmp/status");
     // Where libvirt notices first, the reason is another.
     type("pkill -STOP -x libvirtd; pkill -9 -x qemu-system-x86");
     await("crm_mon -1 | grep 'crashed or was killed'");

@@ -124,7 +124,7 @@ def check_stop_during_standby() -> None:
 
 
 def check_return_after_a_revocation() -> None:
-    run("virsh", "suspend", "rot")  # a read by its BIOS would keep qemu from exiting
+    run("virsh", "suspend", "rot")  # so that qemu exits, and only the host still has a write
     expect(acquire(domain_xml("rot", disk_xml(1))))
     writer = queue_write()
     expect(vm("monitor"), 1, "lost its grant")
@@ -133,6 +133,25 @@ def check_return_after_a_revocation() -> None:
     expect(vm("monitor", CRM_meta_interval="0"), 1, "may still hold its writes")
     expect(vm("start"))
     assert writer.wait(30) != 0 and stored() == "a"
+
+
+def check_revocation_of_a_busy_guest() -> None:
+    """Its queued requests keep qemu from exiting, even when it is killed."""
+    process = Path("/proc", Path("/run/libvirt/qemu/rot.pid").read_text().strip())
+    expect(acquire(domain_xml("rot", disk_xml(1))))
+    for request in ("aio_read 8k 4k", "aio_write -P 113 0 4k"):
+        run("virsh", "qemu-monitor-command", "--hmp", "rot", f'qemu-io -d virtio-disk0/virtio-backend "{request}"')
+    expect(vm("monitor"), 1, "lost its grant")
+    run("kill", "-9", process.name)
+    time.sleep(2)
+    assert process.exists()
+    assert vm("monitor", CRM_meta_interval="0").returncode in (0, 1), "a probe must find it active"
+    expect(vm("monitor"), 1)
+    expect(vm("stop"))
+    wait_until(lambda: not process.exists())
+    expect_detached()
+    expect(vm("start"))
+    assert stored() == "a"
 
 
 def check_stop_without_a_target() -> None:
@@ -163,6 +182,7 @@ try:
     check_repair_and_growth()
     check_stop_during_standby()
     check_return_after_a_revocation()
+    check_revocation_of_a_busy_guest()
     check_stop_without_a_target()
     check_failed_migration_without_grants()
 except (AssertionError, OSError, subprocess.SubprocessError):
