@@ -44,6 +44,7 @@ get_property(all_programs GLOBAL PROPERTY TWINSITE_PROGRAMS)
 list(REMOVE_ITEM all_programs twinsite_campaign twinsite_rehearse)
 add_custom_target(programs)
 add_dependencies(programs manual ${all_programs})
+add_custom_target(scenario_programs) # of tests/cluster; not part of "all"
 
 if(TWINSITE_TESTS)
   enable_testing()

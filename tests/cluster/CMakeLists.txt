@@ -1,15 +1,16 @@
 # Scenarios in the lab: real nodes, one after the other in one cluster, because they are one story.
-add_library(twinsite_lab_session STATIC lab_session.cpp)
+add_library(twinsite_lab_session STATIC EXCLUDE_FROM_ALL lab_session.cpp)
 twinsite_test_code(twinsite_lab_session)
 target_link_libraries(twinsite_lab_session PUBLIC twinsite_options twinsite_lab_scenario fmt::fmt GTest::gtest)
 target_compile_definitions(twinsite_lab_session PRIVATE TWINSITE_LAB_FOLDER="${PROJECT_SOURCE_DIR}/lab"
                                                         TWINSITE_BUILD_FOLDER="${PROJECT_BINARY_DIR}")
 
-# twinsite_scenarios(NAME LABEL label TIMEOUT seconds SOURCES ...): label "cluster" runs with every `./run test`,
-# "scenarios" only with `./run scenarios`.
+# twinsite_scenarios(NAME LABEL label TIMEOUT seconds SOURCES ...): `./run LABEL` runs it. New scenarios are written in
+# Python instead (lab/README.md).
 function(twinsite_scenarios name)
   cmake_parse_arguments(arg "" "LABEL;TIMEOUT" "SOURCES" ${ARGN})
-  add_executable(test_cluster_${name} ${arg_SOURCES})
+  add_executable(test_cluster_${name} EXCLUDE_FROM_ALL ${arg_SOURCES})
+  add_dependencies(scenario_programs test_cluster_${name})
   target_link_libraries(test_cluster_${name} PRIVATE twinsite_lab_session GTest::gtest_main)
   twinsite_test_code(test_cluster_${name})
   add_test(NAME cluster.${name} COMMAND test_cluster_${name})
@@ -45,14 +46,17 @@ twinsite_scenarios(site_actions LABEL scenarios TIMEOUT 1800 SOURCES site_action
 twinsite_scenarios(takeover LABEL scenarios TIMEOUT 1200 SOURCES takeover_test.cpp)
 twinsite_scenarios(vm_migration LABEL scenarios TIMEOUT 2400 SOURCES vm_migration_test.cpp)
 twinsite_scenarios(volumes LABEL scenarios TIMEOUT 2400 SOURCES volumes_test.cpp)
-add_test(NAME cluster.quick_start COMMAND ${PROJECT_SOURCE_DIR}/lab/lab quick-start --restore --build ${PROJECT_BINARY_DIR})
+add_test(NAME cluster.quick_start COMMAND ${PROJECT_SOURCE_DIR}/lab/lab quick-start --build ${PROJECT_BINARY_DIR})
+set_tests_properties(cluster.quick_start PROPERTIES LABELS quick-start TIMEOUT 2400 RUN_SERIAL TRUE)
+add_test(NAME cluster.recovery COMMAND ${PROJECT_SOURCE_DIR}/lab/lab quick-start --restore --build ${PROJECT_BINARY_DIR})
 add_test(NAME cluster.life_cycle COMMAND ${PROJECT_SOURCE_DIR}/lab/lab life-cycle --build ${PROJECT_BINARY_DIR})
 add_test(NAME cluster.console COMMAND ${PROJECT_SOURCE_DIR}/lab/web-console up --build ${PROJECT_BINARY_DIR}
                                       node ${CMAKE_CURRENT_SOURCE_DIR}/console/lab.js)
-set_tests_properties(cluster.quick_start cluster.life_cycle cluster.console PROPERTIES LABELS scenarios TIMEOUT 5400 RUN_SERIAL TRUE)
-foreach(part multipath datastore images tpm reservations)
-  add_test(NAME cluster.${part} COMMAND ${PROJECT_SOURCE_DIR}/lab/lab features --part ${part} --build ${PROJECT_BINARY_DIR})
-  set_tests_properties(cluster.${part} PROPERTIES LABELS scenarios TIMEOUT 3600 RUN_SERIAL TRUE)
+set_tests_properties(cluster.recovery cluster.life_cycle cluster.console PROPERTIES LABELS scenarios TIMEOUT 5400 RUN_SERIAL TRUE)
+foreach(parts multipath datastore_images tpm_reservations) # the parts in one name share a lab
+  string(REPLACE _ ";--part;" options ${parts})
+  add_test(NAME cluster.${parts} COMMAND ${PROJECT_SOURCE_DIR}/lab/lab features --part ${options} --build ${PROJECT_BINARY_DIR})
+  set_tests_properties(cluster.${parts} PROPERTIES LABELS scenarios TIMEOUT 3600 RUN_SERIAL TRUE)
 endforeach()
 foreach(pool thick thin)
   add_test(NAME cluster.storage_${pool} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/storage/run ${pool})
@@ -67,7 +71,7 @@ set_property(SOURCE upgrade_release_test.cpp PROPERTY COMPILE_DEFINITIONS TWINSI
                     TWINSITE_UPGRADE_PAGE="${PROJECT_SOURCE_DIR}/docs/admin/upgrade.md")
 
 # Four nodes and one LUN, label "moves": `./run moves`.
-add_library(twinsite_moves_lab STATIC moves_lab.cpp)
+add_library(twinsite_moves_lab STATIC EXCLUDE_FROM_ALL moves_lab.cpp)
 twinsite_test_code(twinsite_moves_lab)
 target_link_libraries(twinsite_moves_lab PUBLIC twinsite_lab_session)
 target_compile_definitions(twinsite_moves_lab PRIVATE TWINSITE_LAB_FOLDER="${PROJECT_SOURCE_DIR}/lab"

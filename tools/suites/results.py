@@ -8,6 +8,7 @@ from pathlib import Path
 from xml.etree import ElementTree
 
 PASSED, FAILED, SKIPPED = "passed", "failed", "skipped"
+EXPECTED, NOT_APPLICABLE = "expected failure", "not applicable"
 
 
 @dataclass
@@ -18,7 +19,7 @@ class Result:
     seconds: float = 0
 
 
-Results = dict[str, Result]
+Results = dict[str, Result]  # by test; "TEST: CASE" for a case within a test
 
 
 def load(file: Path) -> Results:
@@ -26,9 +27,18 @@ def load(file: Path) -> Results:
 
 
 def save(file: Path, results: Results) -> None:
+    file.parent.mkdir(exist_ok=True)
     partial = file.with_suffix(".part")
     partial.write_text(json.dumps({name: asdict(result) for name, result in results.items()}, indent=1))
     partial.replace(file)
+
+
+def of_tests(results: Results, tests: set[str]) -> Results:
+    return {name: result for name, result in results.items() if name.partition(": ")[0] in tests}
+
+
+def duration(seconds: float) -> str:
+    return f"{int(seconds) // 60}:{int(seconds) % 60:02}"
 
 
 def skipped_cases(output: str) -> dict[str, str]:
@@ -53,11 +63,16 @@ def read_junit(file: Path, suite: str) -> Results:
         if case.get("status") == "run":
             status, reason = PASSED, ""
             results.update({f"{name}: {part}": Result(suite, SKIPPED, why) for part, why in skips.items()})
+            known = re.findall(r"^ *EXPECTED FAILURE: (.+)", output, re.MULTILINE)
+            results.update({f"{name}: {fault}": Result(suite, EXPECTED) for fault in known})
         elif not_run.startswith("SKIP_") or case.get("status") == "disabled":
             status, reason = SKIPPED, next(iter(skips.values()), output.strip().rpartition("\n")[2])
         else:
             status, reason = FAILED, not_run or failure_reason(output)
         results[name] = Result(suite, status, reason, float(case.get("time", 0)))
+    for result in results.values():
+        if result.status == SKIPPED and result.reason.startswith(NOT_APPLICABLE):
+            result.status = NOT_APPLICABLE
     return results
 
 
@@ -66,11 +81,12 @@ def summary(results: Results) -> str:
     skipped = defaultdict(list)
     for name, result in results.items():
         counts[result.suite][result.status] += 1
-        if result.status == SKIPPED:
+        if result.status in (SKIPPED, NOT_APPLICABLE):
             skipped[result.reason].append(name)
     lines = [f"{suite:16}" + ",".join(f"{count[status]:5} {status}" for status in (PASSED, FAILED, SKIPPED))
              for suite, count in counts.items()]
     for reason, names in skipped.items():
         lines.append(f"Skipped: {', '.join(names[:3])}{f' and {len(names) - 3} more' if names[3:] else ''}: {reason}")
+    lines += [f"Expected failure: {name}" for name, result in results.items() if result.status == EXPECTED]
     lines += [f"FAILED: {name}: {result.reason}" for name, result in results.items() if result.status == FAILED]
     return "\n".join(lines)

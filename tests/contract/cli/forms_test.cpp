@@ -140,7 +140,7 @@ TEST_F(Forms, pcs_makes_the_same_configuration) {
 
 TEST_F(Forms, pcs_for_pacemaker_3_finds_nothing_deprecated) {
     if (script_in_root("pcs --version", scratch.path()).out.starts_with("0.11.")) {
-        GTEST_SKIP() << "the nodes' root has pcs 0.11: ./run fresh trixie unit";
+        GTEST_SKIP() << "not applicable: the nodes' root has pcs 0.11: ./run fresh trixie unit";
     }
     expect_same("twinsite render --format cib --for 3.0 > wanted.xml\n"
                 "twinsite render --format pcs --for 3.0 > load.sh; bash load.sh made.xml 2>err.txt "

@@ -34,7 +34,7 @@ class Snmp3 : public ::testing::TestWithParam<std::tuple<std::string, std::strin
 TEST_P(Snmp3, switches_and_refuses_the_wrong_password) {
     const auto& [auth, priv] = GetParam();
     if (auth == none && priv != none) {
-        GTEST_SKIP() << "SNMPv3 has no privacy without authentication";
+        GTEST_SKIP() << "not applicable: SNMPv3 has no privacy without authentication";
     }
     if (const auto why = lacking(auth, priv)) {
         GTEST_SKIP() << *why;

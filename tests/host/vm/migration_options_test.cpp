@@ -50,7 +50,7 @@ TEST_F(VmMigrationOptions, compression_that_libvirt_does_not_know_leaves_the_gue
     parameters["migration_connections"] = "2";
     const AgentRun run = agent("a", "migrate_to");
     if (run.exit_code == 0) {
-        GTEST_SKIP() << "this libvirt knows zstd";
+        GTEST_SKIP() << "not applicable: this libvirt knows zstd";
     }
     EXPECT_NE(run.reason.find("zstd"), std::string::npos) << run.reason;
     expect_running_only_on("a");
