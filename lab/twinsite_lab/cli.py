@@ -23,6 +23,7 @@ from .real_guest import RealGuests
 
 LAB_MIB = 4096  # four nodes, or two compilers
 QUICK_START_MIB = 6144
+APPLY_LOG = CACHE / "apply.log"
 SLOW_BOOT = 30  # seconds from power on; 5 to 15 are usual
 
 USAGE = """\
@@ -150,7 +151,8 @@ def up(arguments):
         wait_for_cluster(layout, max(180, 30 * len(layout.nodes)))
         say(f"the cluster has formed ({time.monotonic() - began:.0f} s)")
         first = next(iter(layout.members.values()))
-        print(remote.call(first, "twinsite", "apply", "--yes", timeout=60).stdout, end="", flush=True)
+        files.write(APPLY_LOG, remote.call(first, "twinsite", "apply", "--yes", timeout=60).stdout)
+        say(f"the topology is applied; the plan is in {APPLY_LOG}")
         wait_until_settled(first, arguments.settle or max(180, 30 * len(layout.luns), 30 * len(layout.nodes)))
     say(f"up after {time.monotonic() - began:.0f} s; it stops automatically in {arguments.seconds // 60} minutes")
 
@@ -173,6 +175,12 @@ def quick_start(arguments: argparse.Namespace) -> None:
     finally:
         if not arguments.keep:
             down()
+
+
+def prepare_images(arguments: argparse.Namespace) -> None:
+    nodes.prepare(arguments.suite, arguments.full)
+    if arguments.guest:
+        image.ensure()
 
 
 def run_command(words: list[str]) -> None:
@@ -467,7 +475,8 @@ def parser():
     if INSTALLED:
         add("demo", None, "run the demonstration (demo --help)")
         add("campaign", None, "inject random faults (campaign --help)")
-    command = add("root", lambda a: nodes.prepare(a.suite, a.full), "build the nodes' root filesystem")
+    command = add("root", prepare_images, "build the nodes' root filesystem")
+    command.add_argument("--guest", action="store_true", help="also the image of the Debian guest")
     command.add_argument("--full", action="store_true", help="also the one with the optional packages, which tests use")
     command.add_argument("--suite", default=os.environ.get("TWINSITE_SUITE"))
     command = add("keep", lambda a: keeper.keep(a.owner, a.seconds, revive, down), "(internal) end the lab when it is time")
