@@ -143,7 +143,10 @@ ClusterOfOne::ClusterOfOne() {
 }
 
 ClusterOfOne::~ClusterOfOne() {
-    sh("pkill -x corosync; rm -f /etc/corosync/corosync.conf");
+    // Until it has exited, it holds the lock without which the next one exits at once.
+    const auto stopped = sh("start-stop-daemon --stop --oknodo --name corosync "
+                            "--retry TERM/10/KILL/10 && rm -f /etc/corosync/corosync.conf");
+    EXPECT_EQ(stopped.code, 0) << stopped.out;
 }
 
 void PairTest::SetUp() {
