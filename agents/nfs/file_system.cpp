@@ -96,6 +96,11 @@ Status unmount_file_system(const Server& server, const Host& host) {
         }
         return true;
     });
+    // A private mount namespace keeps its copy of the mount, and so prevents the mirror's demotion,
+    // until the mount point is removed.
+    if (unmounted && !server.device.empty()) {
+        ::rmdir(server.directory.c_str());
+    }
     return unmounted ? Status() : last;
 }
 

@@ -68,9 +68,10 @@ void ImportWorkspace::remove() const {
 Result<std::string> ImportWorkspace::run(const std::vector<std::string>& argv,
                                          const std::function<void()>& watch) const {
     // The NBD servers of virt-v2v would outlive it outside a PID namespace. With the direct
-    // backend, its appliance does not appear among the node's domains.
+    // backend, its appliance does not appear among the node's domains. Private mounts would keep a
+    // datastore's device open after it has stopped.
     process::Command command{{"setpriv", "--pdeathsig", "KILL", "unshare", "--pid", "--kill-child",
-                              "--mount-proc", "--"},
+                              "--mount-proc", "--propagation=slave", "--"},
                              {},
                              {{"LIBGUESTFS_BACKEND", "direct"}, {"LC_ALL", "C.UTF-8"}}};
     command.argv.insert(command.argv.end(), argv.begin(), argv.end());

@@ -48,7 +48,7 @@ def agent(kind, action, name, status=0, **more):
 
 def serve(name, crashed=False):
     if crashed:
-        sh(f"mount {STORES[name][0]} /mnt/{name}")
+        sh(f"mount --mkdir {STORES[name][0]} /mnt/{name}")
         Path(f"/mnt/{name}/clients/stopped").unlink()
     agent("nfs-server", "start", name)
     agent("vip", "start", name)
@@ -232,6 +232,16 @@ class Datastores(unittest.TestCase):
         withdraw("one")
         serve("one", crashed=True)
         self.assertTrue(eventually(lambda: can_write(f"{ONE}/a.qcow2"), 10))
+
+    def test_another_mount_namespace_does_not_prevent_the_demotion(self):
+        with subprocess.Popen(["unshare", "--mount", "sh", "-c", "echo; cat"], stdin=subprocess.PIPE,
+                              stdout=subprocess.PIPE) as holder:
+            holder.stdout.readline()
+            withdraw("one")
+            demotion = sh("drbdadm secondary one && drbdadm primary one", check=False)
+            serve("one")
+        self.assertEqual(demotion.returncode, 0, demotion.stdout)
+        self.assertTrue(eventually(lambda: can_write(f"{ONE}/a.qcow2"), 40))
 
     def test_a_mount_in_use_is_released_later(self):
         guest = self.guest(ONE)
