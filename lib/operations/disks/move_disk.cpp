@@ -5,6 +5,7 @@
 #include "lib/operations/disks/switchover.hpp"
 #include "lib/operations/multipath/volumes.hpp"
 #include "lib/operations/provision/stages.hpp"
+#include "lib/operations/provision/vm_design.hpp"
 #include "lib/operations/provision/vm_firmware.hpp"
 
 #include <twinsite/base/text.hpp>
@@ -105,8 +106,17 @@ private:
                             volume.error().message, name_));
         } else if (const auto exists = find_disk(topology_, *volume)) {
             TRY(site::check_unused(topology_, *exists->lun, *exists->volume));
+        } else {
+            TRY(check_name_is_free({*volume, firmware::volume_mib}));
         }
         return volume.value_or("");
+    }
+
+    /// "volume add" would reattach the disks of a volume that was removed without its data.
+    [[nodiscard]] Status check_name_is_free(const AddVolumeRequest& request) const {
+        const Edit edit = TRY(adding_volume(topology_, request));
+        const EditedTopology after = TRY(edit_topology(env_, edit));
+        return check_no_leftover_disks(env_, TRY(find_disk(after.topology, request.name)), "--to");
     }
 
     /// Creates TO now, because nothing can be added while the VM has volumes in both sites.
@@ -169,7 +179,9 @@ private:
             steps.add({.name = "synchronize the configuration files",
                        .run = [&env = env_] { return sync_files(env); }});
         } else {
-            steps.append(TRY(plan(env_, AddVolumeRequest{to, (bytes + (1 << 20) - 1) >> 20})));
+            const AddVolumeRequest addition{to, (bytes + (1 << 20) - 1) >> 20};
+            TRY(exists ? Status() : check_name_is_free(addition));
+            steps.append(TRY(plan(env_, addition)));
         }
         steps.append(plan_login(disk->device, to));
         steps.add({.name = fmt::format("move disk {}:{} from {} to {}, {}", name_, disk->device,

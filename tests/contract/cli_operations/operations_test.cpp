@@ -55,6 +55,21 @@ TEST_F(Operations, host_commands_keep_the_contract) {
     succeeds("python3 /files/commands.py hosts");
 }
 
+TEST_F(Operations, a_disk_move_does_not_take_kept_data_for_a_new_volume) {
+    EXPECT_EQ(succeeds(R"sh(
+echo "<domain><name>blau</name><devices><disk type='network'><target dev='vda'/>
+    <source protocol='iscsi' name='iqn.2026-11.com.example:blue/0'><host name='10.77.2.102'/></source>
+    </disk></devices></domain>" | tee {/etc,/nodes/*}/twinsite/vm/blau.xml >/dev/null
+rm /programs/virsh
+printf '#!/bin/sh\ncase $1 in dumpxml) cat /etc/twinsite/vm/blau.xml;; *) echo Capacity: 1048576;; esac\n' >/programs/virsh
+chmod +x /programs/virsh
+twinsite move disk blau --to red --dry-run | grep -o 'red/blau, a new volume'
+for each in /dev /nodes/rz2-a; do cp -a /dev/disk-of-all $each/vg0/red_blau; done
+twinsite move disk blau --to red --dry-run 2>&1 | grep -o 'red_blau already exists'
+)sh"),
+              "red/blau, a new volume\nred_blau already exists\n");
+}
+
 TEST_F(Operations, connections_are_reused_and_replaced_without_repeating_a_request) {
     EXPECT_EQ(succeeds(R"sh(
 mkdir /first; PATH=/first:$PATH
