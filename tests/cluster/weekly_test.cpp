@@ -13,8 +13,12 @@ using Weekly = OnThinPools;
 /// A detached disk may be faulty, so it is reported and left to the operator, as the runbook says.
 void reattach_blue(Script& script, const std::string& node) {
     await_settled(script, admin);
-    await_true(script, "status reports the missing disk",
-               "twinsite status | grep -i 'mirror_blue.*diskless'");
+    await_true(script, "status reports the replica",
+               fmt::format("twinsite status | grep 'blue on {}.*mirror-degraded'", node));
+    const std::string status = script.run(admin, "twinsite status; test $? = 1");
+    script.must(status.find("iskless") == std::string::npos,
+                "a check that is expected to fail has passed, so require it from now on");
+    script.tell("EXPECTED FAILURE: status does not say that a degraded replica has lost its disk");
     script.run(node, "drbdadm dstate blue | grep ^Diskless && drbdadm attach blue");
 }
 
