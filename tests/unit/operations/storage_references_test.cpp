@@ -63,18 +63,22 @@ TEST_F(StorageReferences, every_spelling_of_a_source) {
 
 TEST_F(StorageReferences, every_position_in_a_domain) {
     const std::string source = "<source protocol='iscsi' name='iqn.x:red/1'/>";
-    for (
-        const char* sections :
-        {"<devices><disk><backingStore><backingStore>@</backingStore></backingStore></disk></"
-         "devices>",
-         "<devices><disk><mirror>@</mirror></disk></devices>",
-         "<devices><disk><source file='/a'><dataStore>@</dataStore></source></disk></devices>",
-         "<devices><hostdev>@</hostdev></devices>", "<os><nvram>@</nvram></os>",
-         "<os><nvram>/dev/drbd1</nvram></os>",
-         "<metadata><f:state xmlns:f='urn:twinsite:firmware:1'><disk>@</disk></f:state></metadata>",
-         "<q:commandline xmlns:q='urn:q'><q:arg value='if=none,file=/dev/drbd1'/></q:commandline>",
-         "<q:commandline xmlns:q='urn:q'><q:arg value='iscsi://a/iqn.x:red/1'/></q:commandline>"}) {
+    const auto expect_found = [&](std::string_view sections) {
         EXPECT_EQ(places_in(join(split(sections, "@"), source)), "red/v1") << sections;
+    };
+    for (const std::string part :
+         {"<backingStore><backingStore>@</backingStore></backingStore>", "<mirror>@</mirror>",
+          "<source file='/a'><dataStore>@</dataStore></source>"}) {
+        expect_found("<devices><disk>" + part + "</disk></devices>");
+    }
+    expect_found("<devices><hostdev>@</hostdev></devices>");
+    expect_found("<os><nvram>@</nvram></os>");
+    expect_found("<os><nvram>/dev/drbd1</nvram></os>");
+    expect_found(
+        "<metadata><f:state xmlns:f='urn:twinsite:firmware:1'><disk>@</disk></f:state></metadata>");
+    for (const std::string value : {"if=none,file=/dev/drbd1", "iscsi://a/iqn.x:red/1"}) {
+        expect_found("<q:commandline xmlns:q='urn:q'><q:arg value='" + value +
+                     "'/></q:commandline>");
     }
     EXPECT_EQ(places_in("<metadata><earlier>" + source + "</earlier></metadata>"), "");
 }
