@@ -45,10 +45,10 @@ MINUTES = {name: minutes for minutes, names in {
     7: "unit quick_start daemon policies",
     8: "one_writer systemd cold_start vip_takeover",
     10: "conformance takeover fencing storage_thin",
-    12: "mirror site_actions losses storage_thick target_moves volumes tpm_reservations",
+    12: "mirror site_actions losses storage_thick target_moves volumes tpm_reservations datastore_images",
     15: "host truth weekly vm_migration recovery",
     20: "life_cycle load remote power xen vmware",
-    25: "isolation deploy disk_moves multipath datastore_images fuzz",
+    25: "isolation deploy disk_moves multipath fuzz",
     30: "safety second_fault package campaign",
     45: "arbitrated sanitize upgrade upgrade-release",
 }.items() for name in names.split()}
