@@ -10,7 +10,7 @@ from pathlib import Path
 RUNNER = Path(__file__).resolve().parents[3] / "tools/suites/suites.py"
 SKIP = r"printf 'a.cpp:1: Skipped\nneeds FUSE\n[  SKIPPED ] A.b (0 ms)\n'"
 DEFAULT = ["cluster.quick_start", "contract.b", "host.Truth.eaton_g3", "host.c", "unit.a", "unlabelled.d"]
-LONG = ["cluster.policies", "host.Ocf", "host.Truth.other", "host.xen", "moves.e", "scenarios.daemon"]
+LONG = ["cluster.policies", "host.Ocf", "host.Truth.other", "host.xen", "moves.e", "scenarios.fencing"]
 LABELS = {"cluster.quick_start": "quick-start", "host.xen": "scenarios"}
 
 
@@ -117,7 +117,7 @@ class Suites(unittest.TestCase):
             git("commit", "--allow-empty", "--message=next")
             self.assertIn("with local changes", self.run_suites(0, "--slice", ci="true"))
             seen.add(tuple(self.ran))
-        self.assertEqual(seen, {("cluster.policies",), ("host.Ocf",), ("scenarios.daemon",)})
+        self.assertEqual(seen, {("cluster.policies",), ("host.Ocf",), ("scenarios.fencing",)})
         self.assertIn("packages are built from HEAD", self.run_suites(0, "--suite", "packages"))
 
     def test_ci_accepts_a_test_that_does_not_apply(self):
