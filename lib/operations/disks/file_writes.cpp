@@ -29,6 +29,17 @@ bool is_reusable_image(Environment& env, const site::DomainDisk& disk, std::int6
     return check && (check->ok() || check->exit_code == format_has_no_checks);
 }
 
+/// ext4 writes its journal and inode tables in bursts, which exceed what the usual fill limit
+/// leaves of a small snapshot.
+std::int64_t metadata_margin(const ReplicaSpace& replica) {
+    constexpr std::int64_t largest_margin = std::int64_t{256} << 20;
+    std::int64_t margin = 0;
+    for (const deploy::LogicalVolume& snapshot : replica.lvm.thick_snapshots_of(replica.disk)) {
+        margin = std::max(margin, std::min(snapshot.bytes / 5, largest_margin));
+    }
+    return margin;
+}
+
 /// An estimate is not enough: the file system decides where data goes, and other guests keep
 /// writing. So no block is written unless there was room for all of it a moment ago.
 class DatastoreAllowance {
@@ -45,8 +56,10 @@ public:
             const auto replicas = TRY(replica_space(nodes_, *image_.volume));
             blocks_ = most_blocks;
             for (const ReplicaSpace& replica : replicas) {
-                TRY(replica.check(block_bytes_));
-                while (blocks_ > 1 && !replica.check(blocks_ * block_bytes_ * journal_factor)) {
+                const std::int64_t margin = metadata_margin(replica);
+                TRY(replica.check(margin + block_bytes_));
+                while (blocks_ > 1 &&
+                       !replica.check(margin + blocks_ * block_bytes_ * journal_factor)) {
                     blocks_ /= 2;
                 }
             }

@@ -98,7 +98,9 @@ class Datastores(unittest.TestCase):
         sh(f"qemu-img create -f qcow2 {ONE}/a.qcow2 1M")
 
     def create(self, name):
-        sh(f"mkfs.ext4 -qF -E lazy_itable_init=0 {STORES[name][0]}")
+        # Initializing the inode tables later takes a third of a default snapshot, so a rollback would ask for lvextend.
+        lazy = not self.id().endswith("fits_into_its_snapshot")
+        sh(f"mkfs.ext4 -qF -E lazy_itable_init={lazy:d} {STORES[name][0]}")
         self.addCleanup(withdraw, name)
         serve(name)
         self.addCleanup(agent, "nfs-mount", "stop", name)
@@ -195,7 +197,7 @@ class Datastores(unittest.TestCase):
         """The image is larger than the snapshot."""
         image = f"{ONE}/a.qcow2"
         sh(f"qemu-img create -f qcow2 {image} 24M && qemu-io -n -c 'write -P 1 0 24M' {image} && cp {image} /root/expected")
-        sh(f"sync -f {image} /mnt/one && twinsite snapshot create a before")
+        sh("twinsite snapshot create a before")
         self.addCleanup(sh, "lvremove -y --select origin=one")
         self.addCleanup(Path(os.environ["CIB_file"]).write_text, CIB)
         return image
@@ -211,7 +213,10 @@ class Datastores(unittest.TestCase):
             sh(f"{damage} && cp {image} /root/damaged")
             self.assertIn("not enough space in snapshot", sh("! twinsite snapshot rollback a before --yes").stdout)
             sh(f"cmp {image} /root/damaged")
-        sh("lvextend -L 60m vg0/one+vm.a+before")
+        # The data now fits, but perhaps not ext4's own writes. The snapshot must survive either way.
+        sh("lvextend -L 40m vg0/one+vm.a+before")
+        self.assertNotIn("overflowed", sh("twinsite snapshot rollback a before --yes", check=False).stdout)
+        sh("lvextend -L 65m vg0/one+vm.a+before")
         sh(f"twinsite snapshot rollback a before --yes && qemu-img compare {image} /root/expected")
 
     def test_a_rollback_stops_before_other_writes_overflow_its_snapshot(self):
@@ -225,7 +230,7 @@ class Datastores(unittest.TestCase):
         wrapper.chmod(0o755)
         rollback = "twinsite snapshot rollback a before --yes"
         self.assertRegex(sh(f"! PATH={wrapper.parent}:$PATH {rollback}").stdout, "not finished.*not enough space in snapshot")
-        sh(f"lvextend -L 64m vg0/one+vm.a+before && {rollback} && qemu-img compare {image} /root/expected")
+        sh(f"lvextend -L 65m vg0/one+vm.a+before && {rollback} && qemu-img compare {image} /root/expected")
 
     def test_the_grace_period_does_not_wait_for_a_lost_host(self):
         self.isolated_guest()
