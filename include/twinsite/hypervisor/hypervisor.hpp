@@ -51,6 +51,8 @@ struct MigrationRequest {
     /// Asked about once a second, on the caller's thread, while the migration can be aborted: true
     /// ends it as if its time were over.
     std::function<bool()> in_vain{};
+    /// The permitted downtime doubles up to this while the migration does not converge.
+    unsigned max_downtime_ms = 0;
 };
 
 /// What is written into a live domain besides the resource's name.
@@ -74,6 +76,7 @@ struct MigrationProgress {
     std::uint64_t remaining_bytes = 0;
     std::uint64_t iteration = 0;
     bool post_copy = false; ///< it cannot be aborted any more
+    std::uint64_t bytes_per_second = 0;
 };
 
 struct HostResources {

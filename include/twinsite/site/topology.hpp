@@ -231,6 +231,7 @@ struct Vm {
     std::vector<std::string> allowed_hosts{}; ///< empty: all compute nodes
     bool restart_on_failure = true;           ///< of the guest, its host or its site
     bool restart_on_shutdown = true;          ///< after the guest has powered itself off
+    std::int64_t migration_timeout = 0;       ///< seconds; 0: as Migration says
 
     /// Never the grant volume.
     [[nodiscard]] bool uses(const Lun& lun, const Volume& volume) const;
@@ -262,6 +263,8 @@ struct Policy {
     /// VMs and LUNs leave a host whose health is red, as far as others can take them.
     bool drain_unhealthy = false;
     std::int64_t cpu_overcommit = 0; ///< CPUs of VMs for each one of a host; 0: not counted
+    /// Seconds for which a host or replica must have been stable before anything fails back to it.
+    std::int64_t failback_delay = 0;
     bool operator==(const Policy&) const = default;
 };
 
@@ -274,6 +277,10 @@ struct Migration {
     std::int64_t downtime_ms = 0; ///< how long a guest may stand still, 0: the hypervisor's default
     bool auto_converge = false;   ///< a guest that is too busy to be moved is slowed down
     bool encrypt = false;         ///< the memory stream uses TLS, too
+    std::int64_t link_mbit = 0;   ///< of the slowest link between two hosts, 0: unknown
+    std::int64_t timeout = 0;     ///< seconds, 0: derived from each VM's memory
+    /// The permitted downtime rises to this while a migration does not converge, 0: it does not.
+    std::int64_t max_downtime_ms = 0;
     bool operator==(const Migration&) const = default;
 };
 
