@@ -12,7 +12,7 @@ import time
 from pathlib import Path
 from xml.etree import ElementTree
 
-from . import bmc, files, instances, keeper, machine, multipath, network, pdu, power, programs, remote, root, used_disk, witness
+from . import bmc, files, instances, keeper, machine, multipath, network, pdu, power, programs, remote, root, slow, used_disk, witness
 from . import node as nodes
 from .features import scenario as features
 from .layout import CACHE, COMMAND, FULL, INSTALLED, NETWORKS, NODE_MIB, SOURCE, STATE, STOCK, LabError, Layout, current, fabrics
@@ -38,6 +38,8 @@ storage network, PDUs whose outlets are the nodes' power. Examples:
   ./run lab power all off           total power loss; also takes a site
   ./run lab upgrade rz1-b trixie    a node gets another Debian, as by apt full-upgrade and a reboot
   ./run lab clock rz1-b -- -7200    a node's clock is two hours slow;  ./run lab clock rz1-b  resets it
+  ./run lab slow-migrations all 200 migrations get 200 kbit/s; 0 removes the limit
+  ./run lab unfit rz1-b port        a node cannot receive guests (also: bridge);  ./run lab fit rz1-b port
   ./run lab status                  power states;  ./run lab console rz1-a  kernel messages
   ./run lab down
 """
@@ -352,6 +354,19 @@ def set_clock(arguments):
     say(f"{node.name}'s clock is {arguments.seconds:+d} s off")
 
 
+def slow_migrations(arguments: argparse.Namespace) -> None:
+    layout = current()
+    for node in layout.nodes.values() if arguments.node == "all" else [layout.node(arguments.node)]:
+        slow.limit_migrations(node, arguments.kbit)
+        say(f"migrations from {node.name} are " + (f"limited to {arguments.kbit} kbit/s" if arguments.kbit else "not limited"))
+
+
+def set_fitness(arguments: argparse.Namespace) -> None:
+    unfit = arguments.command == "unfit"
+    slow.set_unfit(current().node(arguments.node), unfit, arguments.lacks)
+    say(f"{arguments.node} {'lacks' if unfit else 'has'} its {arguments.lacks}")
+
+
 def status(arguments):
     layout = current()
     state = {
@@ -470,6 +485,13 @@ def parser():
     command = add("clock", set_clock, "offset or reset a node's clock")
     command.add_argument("node")
     command.add_argument("seconds", type=int, nargs="?", default=0, help="offset (default: 0)")
+    command = add("slow-migrations", slow_migrations, "limit the migrations that leave a node")
+    command.add_argument("node", help="a node, or all")
+    command.add_argument("kbit", type=int, help="kbit/s; 0 removes the limit")
+    for name, help in (("unfit", "take away a node's bridge or libvirt's migration port"), ("fit", "give it back")):
+        command = add(name, set_fitness, help)
+        command.add_argument("node")
+        command.add_argument("lacks", choices=slow.NEEDS)
     add("status", status, "which nodes and outlets have power").add_argument("--json", action="store_true")
     add("console", console, "show a node's console log").add_argument("node")
     if INSTALLED:
