@@ -18,6 +18,8 @@ from .features import scenario as features
 from .layout import CACHE, COMMAND, FULL, INSTALLED, NETWORKS, NODE_MIB, SOURCE, STATE, STOCK, LabError, Layout, current, fabrics
 from .life_cycle import scenario as life_cycle
 from .quick_start import image, scenario
+from .quick_start.hosts import Hosts
+from .quick_start.page import Page
 from .quick_start.recovery import Recovery
 from .real_guest import RealGuests
 
@@ -361,6 +363,11 @@ def slow_migrations(arguments: argparse.Namespace) -> None:
         say(f"migrations from {node.name} are " + (f"limited to {arguments.kbit} kbit/s" if arguments.kbit else "not limited"))
 
 
+def slow_shutdown(arguments: argparse.Namespace) -> None:
+    slow.delay_shutdown(Hosts(current(), Page("")), arguments.guest, arguments.seconds)
+    say(f"{arguments.guest} delays its shutdown by {arguments.seconds} s")
+
+
 def set_fitness(arguments: argparse.Namespace) -> None:
     unfit = arguments.command == "unfit"
     slow.set_unfit(current().node(arguments.node), unfit, arguments.lacks)
@@ -488,6 +495,9 @@ def parser():
     command = add("slow-migrations", slow_migrations, "limit the migrations that leave a node")
     command.add_argument("node", help="a node, or all")
     command.add_argument("kbit", type=int, help="kbit/s; 0 removes the limit")
+    command = add("slow-shutdown", slow_shutdown, "make the Debian guest take longer to shut down")
+    command.add_argument("guest")
+    command.add_argument("seconds", type=int, help="0 removes the delay")
     for name, help in (("unfit", "take away a node's bridge or libvirt's migration port"), ("fit", "give it back")):
         command = add(name, set_fitness, help)
         command.add_argument("node")
