@@ -5,7 +5,8 @@ from aims import Results, median_pause
 TITLE = "Pause in a guest's writes (median; shorter is better)"
 LABELS = {"planned move": "Live migration", "LUN under load": "LUN move", "drain": "Storage host drain",
           "standby": "Drain without --wait", "guest killed": "qemu crash", "compute host": "Compute host failure",
-          "storage host": "Storage host failure", "lost fabric": "Fabric failure"}
+          "compute host during migration": "Compute host, migrating", "storage host": "Storage host failure",
+          "storage host during migration": "Storage host, migrating", "lost fabric": "Fabric failure"}
 SERIES = {"twinsite": ("twinsite", "#0072b2"), "floating": ("twinsite with grants", "#56b4e9"),
           "multipath": ("twinsite with multipath", "#009e73"), "usual": ("stock agents", "#999999")}
 WIDTH, LEFT, LONGEST_BAR, ROW = 760, 165, 380, 18  # pixels
