@@ -123,6 +123,7 @@ def fail_host(lab: Lab, name: str, title: str) -> None:
 def compute_host(lab: Lab) -> None:
     fail_host(lab, "rz2-b", "compute host failure")
     lab.repair()
+    lab.hosts.wait_for_failback()
 
 
 def storage_host(lab: Lab) -> None:

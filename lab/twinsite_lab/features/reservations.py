@@ -82,6 +82,7 @@ def power_failure(lab: Lab) -> None:
     lab.power_off(lab.hosts.location(TARGET))
     expect_preempted(lab, "rz1")
     lab.repair()
+    lab.hosts.wait_for_failback()
 
 
 def move(lab: Lab) -> None:

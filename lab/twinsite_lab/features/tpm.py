@@ -83,6 +83,7 @@ def power_cut(lab: Lab) -> None:
     wait_for("the VM to restart", lambda: lab.hosts.location("vm_efi").name != host.name, RECOVERY)
     expect(lab, written)
     lab.repair()
+    lab.hosts.wait_for_failback()
 
 
 def move_disk(lab: Lab) -> None:

@@ -1,6 +1,6 @@
 """Lists, migrates, stops and starts the guest from a node in the other site."""
 
-from .. import remote
+from .. import remote, slow
 from .lab import GUEST, Lab, require, wait_for
 
 PAGE = "vm-control.md"
@@ -27,11 +27,12 @@ def listings(lab: Lab) -> None:
 
 def migrations(lab: Lab) -> None:
     target = lab.layout.node("rz1-b")
-    remote.call(target, "ip link set br0 down && ip link set br0 name br1")
+    slow.set_unfit(target, True)
     try:
         require("still running on rz1-a" in typed(lab, "twinsite vm migrate db --to", 1), "the failure is not explained")
     finally:
-        remote.call(target, "ip link set br1 name br0 && ip link set br0 up")
+        slow.set_unfit(target, False)
+    lab.hosts.wait_for_failback()
     expect(lab, "running", "rz1-a")
     wait_for("rz1-a to be settled", lambda: "twinsite-settled" in attributes(lab), 120)
     typed(lab, "pcs resource move")

@@ -72,7 +72,7 @@ def fail_over(lab: Lab, victim: Node) -> None:
     power.switch(victim, "on")
     lab.wait_for_guest()
     wait_for("all nodes to be online", lambda: lab.hosts.online() == set(lab.layout.nodes), RECOVERY)
-    lab.hosts.settle()
+    lab.hosts.wait_for_failback()
 
 
 def install(lab: Lab) -> None:

@@ -45,6 +45,7 @@ def once(name: str, step: Callable[[], object]) -> None:
 
 def run_part(lab: Lab, name: str) -> None:
     lab.wait_for_guest()
+    lab.hosts.wait_for_failback()
     lab.sql("insert into numbers select least(min(n), 0) - 1 from numbers;")  # a client's rows are positive
     rows = lab.client.stored_rows()
     if name == "backup":

@@ -18,6 +18,7 @@ from .image import Image
 from .page import Page
 
 COMMAND_TIMEOUT = 1200  # seconds
+FAILBACK_TIMEOUT = 600  # seconds; `init` sets a delay of 120
 
 
 def wait_for(what: str, condition: Callable[[], object], timeout: float, interval: float = 3) -> None:
@@ -88,6 +89,17 @@ class Hosts:
 
     def settle(self) -> None:
         remote.call(self.admin, "crm_resource --wait --timeout=600s", timeout=660)
+
+    def wait_for_failback(self) -> None:
+        """After a repair, Pacemaker is idle during the failback delay, and moves LUNs and VMs when it ends."""
+        def delays() -> list[ElementTree.Element]:
+            return [each for each in self.status().iterfind("./node_attributes/node/attribute")
+                    if each.attrib["name"].startswith("mirror-failback-")
+                    or (each.attrib["name"] == "twinsite-readiness" and each.get("value") != "ready")]
+
+        self.settle()
+        wait_for("the failback delay to end", lambda: not delays(), FAILBACK_TIMEOUT)
+        self.settle()
 
     def boot_ids(self) -> list[str]:
         return [remote.call(node, "cat /proc/sys/kernel/random/boot_id").stdout for node in self.layout.nodes.values()]
