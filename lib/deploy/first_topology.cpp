@@ -18,6 +18,8 @@ constexpr std::int64_t reserved_volume_mib = 16;
 constexpr std::int64_t smallest_pool_mib = 64;
 constexpr std::int64_t first_mirror_port = 7789;
 constexpr std::int64_t xen_overhead_mib = 128;
+constexpr std::int64_t first_max_downtime_ms = 2000;
+constexpr std::int64_t first_failback_delay_s = 120;
 
 template <typename... Arguments>
 auto unsuitable(fmt::format_string<Arguments...> format, Arguments&&... arguments) {
@@ -306,7 +308,12 @@ Result<site::Topology> complete_topology(site::Topology topology, const Reports&
     }
     TRY(choose_hypervisor(topology, reports, !portal_networks.empty()));
     TRY(complete_luns(topology, reports, portal_networks));
-    topology.migration.encrypt = !topology.xen();
+    if (!topology.xen()) {
+        topology.migration.encrypt = true;
+        topology.migration.auto_converge = true;
+        topology.migration.max_downtime_ms = first_max_downtime_ms;
+    }
+    topology.policy.failback_delay = first_failback_delay_s;
     return topology;
 }
 

@@ -13,6 +13,7 @@
 // manual are made from these rows.
 #pragma once
 
+#include <twinsite/site/migration_timeout.hpp>
 #include <twinsite/site/topology_field.hpp>
 
 #include <algorithm>
@@ -502,6 +503,11 @@ void describe(auto& file, Vm& vm) {
                 .default_value = Vm{}.stop_timeout,
                 .help = "Timeout of the stop operation, in seconds. A host that fails to stop a VM "
                         "is fenced"});
+    file.value("migration_timeout", vm.migration_timeout,
+               {.low = shortest_migration_timeout_s,
+                .high = longest_migration_timeout_s,
+                .help = "Timeout of a live migration, in seconds. Default: see \"timeout\" under "
+                        "\"migration\""});
     file.value("monitor_scripts", vm.monitor_scripts,
                {.form = Form::path,
                 .cib = "monitor_scripts",
@@ -623,8 +629,13 @@ void describe(auto& file, Policy& policy) {
     file.value("failback", WhenToReturn{policy},
                {.cib = "cluster-recheck-interval",
                 .help = "When LUNs and their VMs return to the home site after a repair: "
-                        "\"automatic\" (immediately, the default), \"manual\", or in a time "
-                        "window, like { \"window\": \"22:00-05:00\" }"});
+                        "\"automatic\" (the default), \"manual\", or in a time window, like "
+                        "{ \"window\": \"22:00-05:00\" }"});
+    file.value("failback_delay", policy.failback_delay,
+               {.high = 86400,
+                .cib = "failback_delay",
+                .help = "Seconds for which a host or replica must have been stable before VMs or "
+                        "LUNs fail back to it"});
     file.value("vm_follows_lun", policy.vm_follows_lun,
                {.default_value = true,
                 .always_written = true,
@@ -670,11 +681,27 @@ void describe(auto& file, Migration& migration) {
                {.high = 1000000,
                 .cib = "migration_speed",
                 .help = "Bandwidth limit for a migration, in MiB per second; 0: no limit"});
+    file.value("link_mbit", migration.link_mbit,
+               {.low = 1,
+                .high = 10000000,
+                .help = "Speed of the slowest link between two hosts, in Mbit/s, from which "
+                        "timeouts are derived. Default: 1000"});
+    file.value("timeout", migration.timeout,
+               {.low = shortest_migration_timeout_s,
+                .high = longest_migration_timeout_s,
+                .help = "Timeout of a live migration, in seconds. Default: the time to copy the "
+                        "VM's memory three times, at half of \"link_mbit\" or at \"speed_mib\" if "
+                        "that is slower, and at least 1800"});
     file.value("downtime_ms", migration.downtime_ms,
                {.high = 2000000,
                 .cib = "migration_downtime",
                 .help = "Maximum pause at the end of a migration, in milliseconds; 0: the "
                         "hypervisor's default"});
+    file.value("max_downtime_ms", migration.max_downtime_ms,
+               {.high = 2000000,
+                .cib = "migration_max_downtime",
+                .help = "While a migration does not converge, the permitted pause is raised in "
+                        "steps up to this limit, in milliseconds; 0: it is not raised"});
     file.value("auto_converge", migration.auto_converge,
                {.cib = "migration_auto_converge",
                 .help = "Throttle a guest that changes memory faster than it can be copied"});

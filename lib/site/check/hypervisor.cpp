@@ -137,6 +137,8 @@ std::vector<Finding> check_hypervisor(const Topology& topology) {
            "cannot limit the bandwidth of a migration");
     refuse(migration.downtime_ms > 0, "/migration/downtime_ms",
            "cannot limit the downtime of a migration");
+    refuse(migration.max_downtime_ms > 0, "/migration/max_downtime_ms",
+           "cannot limit the downtime of a migration");
     refuse(migration.auto_converge, "/migration/auto_converge",
            "cannot throttle a guest during its migration");
     refuse(migration.encrypt, "/migration/encrypt", "cannot use TLS for the memory stream",

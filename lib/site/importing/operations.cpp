@@ -5,6 +5,7 @@
 
 #include <twinsite/base/text.hpp>
 #include <twinsite/site/ids.hpp>
+#include <twinsite/site/migration_timeout.hpp>
 
 #include <fmt/format.h>
 
@@ -95,11 +96,11 @@ private:
         }
     }
 
-    /// "migrate_to 30min (300s)" where a guest had more time than twinsite's VMs have.
+    /// "migrate_from 30min (120s)" where a guest had more time than twinsite's VMs have.
     void compare_time(std::string_view name, std::string_view timeout) {
-        static const std::vector<cib::Operation> ours = cib::vm_operations({});
+        static const std::vector<cib::Operation> ours = cib::vm_operations({}, {});
         const auto mine = std::find_if(ours.begin(), ours.end(), [&](const cib::Operation& each) {
-            return each.name == name && each.name.starts_with("migrate_");
+            return each.name == name && each.name == "migrate_from";
         });
         const auto time = milliseconds_in(timeout);
         if (mine != ours.end() && time && *time > milliseconds_in(mine->timeout).value_or(0)) {
@@ -108,11 +109,8 @@ private:
     }
 
     void times_by_default() {
-        const std::string timeout = default_timeout(work_);
-        for (const char* name : {"migrate_to", "migrate_from"}) {
-            if (!timed_.contains(name)) {
-                compare_time(name, timeout);
-            }
+        if (!timed_.contains("migrate_from")) {
+            compare_time("migrate_from", default_timeout(work_));
         }
     }
 
@@ -129,8 +127,7 @@ private:
                 item_.id,
                 fmt::format("its timeouts are longer than twinsite's: {}",
                             printable(join(longer_, ", "), 200)),
-                "A migration that times out is aborted, and the guest stays on its host. Set the "
-                "timeout on twinsite's resource after apply; later runs preserve it.");
+                "Nothing to do: migrate_from only verifies that the guest has arrived.");
         }
     }
 };
@@ -151,17 +148,24 @@ void import_times(const Working& work, const Item& item, Vm& vm) {
     }
     const bool exactly = item.kind.starts_with("ocf:twinsite:");
     const std::string otherwise = default_timeout(work);
-    const auto take = [&](std::string_view name, std::int64_t& seconds) {
+    const auto take = [&](std::string_view name, std::int64_t& seconds, std::int64_t most = 86400) {
         const auto found = said.find(name);
         const auto time = milliseconds_in(found == said.end() ? otherwise : found->second);
         const std::int64_t whole =
-            time ? std::clamp<std::int64_t>((*time + 999) / 1000, 10, 86400) : 0;
+            time ? std::clamp<std::int64_t>((*time + 999) / 1000, 10, most) : 0;
         if (whole > seconds || (exactly && whole != 0)) {
             seconds = whole;
         }
     };
     take("start", vm.start_timeout);
     take("stop", vm.stop_timeout);
+    constexpr std::int64_t fixed_in_earlier_releases = 300;
+    const std::int64_t derived = migration_timeout_s(work.topology.migration, vm);
+    std::int64_t migration = derived;
+    take("migrate_to", migration, longest_migration_timeout_s);
+    if (migration != derived && migration != fixed_in_earlier_releases) {
+        vm.migration_timeout = migration;
+    }
 }
 
 void report_operations(Working& work, const Item& item) {

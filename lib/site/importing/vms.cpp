@@ -61,6 +61,8 @@ public:
         : work_(work) {}
 
     void run() {
+        SharedParameters shared(work_); // first, because the VMs' timeouts depend on them
+        describe(shared, work_.topology.migration);
         for (Item& item : work_.inventory.items()) {
             if (item.is_vm() && !item.clone.empty()) {
                 refuse_clone(item);
@@ -76,8 +78,6 @@ public:
         }
         bind();
         name_groups();
-        SharedParameters shared(work_);
-        describe(shared, work_.topology.migration);
         report_without_lun();
     }
 

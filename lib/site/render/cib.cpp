@@ -3,6 +3,7 @@
 #include "lib/site/render/cib_parts.hpp"
 
 #include <twinsite/site/ids.hpp>
+#include <twinsite/site/migration_timeout.hpp>
 #include <twinsite/site/render.hpp>
 #include <twinsite/site/times.hpp>
 
@@ -76,7 +77,7 @@ void add_cluster_properties(const Topology& topology, Xml& crm_config) {
          {"batch-limit", large ? "64" : ""},
          {"cluster-ipc-limit", large ? std::to_string(std::bit_ceil(messages)) : ""},
          // More migrations at once share one wire and finish no earlier.
-         {"migration-limit", "2"}});
+         {"migration-limit", std::to_string(concurrent_migrations)}});
 }
 
 void add_nodes(const Topology& topology, Xml& nodes) {

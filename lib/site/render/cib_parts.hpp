@@ -95,7 +95,7 @@ Xml after_initiator(const Lun& lun, const Vm& vm);
 void add_vms(const Topology& topology, const Scores& scores, Section& resources,
              Section& constraints);
 /// Those that every VM has.
-std::vector<Operation> vm_operations(const Vm& vm);
+std::vector<Operation> vm_operations(const Migration& migration, const Vm& vm);
 
 /// Nothing without the policy drain_unhealthy.
 void add_health_rules(const Topology& topology, const Scores& scores, Section& constraints);

@@ -5,6 +5,7 @@
 
 #include <twinsite/base/text.hpp>
 #include <twinsite/site/ids.hpp>
+#include <twinsite/site/migration_timeout.hpp>
 
 #include <fmt/format.h>
 
@@ -44,6 +45,7 @@ Xml vm_resource(const Topology& topology, const Vm& vm, const Scores& scores) {
                {"migration_network_suffix", topology.migration.network_suffix},
                {"migration_speed", number(topology.migration.speed_mib)},
                {"migration_downtime", number(topology.migration.downtime_ms)},
+               {"migration_max_downtime", number(topology.migration.max_downtime_ms)},
                {"migration_auto_converge", topology.migration.auto_converge ? "true" : ""},
                {"migration_tls", topology.migration.encrypt ? "true" : ""},
                {"monitor_scripts", join(vm.monitor_scripts, " ")},
@@ -53,14 +55,13 @@ Xml vm_resource(const Topology& topology, const Vm& vm, const Scores& scores) {
                {"restart_on_failure", vm.restart_on_failure ? "" : "false"},
                {"restart_on_shutdown", vm.restart_on_shutdown ? "" : "false"},
                {"grant_targets", grant_targets(topology)}});
-    add_operations(xml, vm_operations(vm));
+    add_operations(xml, vm_operations(topology.migration, vm));
     add_pairs(xml, "meta_attributes", fmt::format("{}-meta_attributes", id),
               {{"allow-migrate", "true"},
                {"resource-stickiness", std::to_string(scores.vm_stickiness)},
                {"migration-threshold", "3"},
-               // Counted from an operation's beginning: a failed migrate_to that took longer would
-               // have expired before it failed. Pacemaker then leaves the guest as it is, and
-               // unwatched, because it stopped the monitor before the migration.
+               // It may be shorter than migrate_to. Pacemaker ignores a failed action that began
+               // longer ago only until its fail count arrives, and then counts from the failure.
                {"failure-timeout", "600s"},
                {"priority", number(vm.priority)},
                {"site", vm.home}});
@@ -181,12 +182,12 @@ Xml no_vms_on(const Node& node, const Topology& topology) {
 
 } // namespace
 
-std::vector<Operation> vm_operations(const Vm& vm) {
+std::vector<Operation> vm_operations(const Migration& migration, const Vm& vm) {
     std::vector<Operation> operations{
         {.name = "start", .timeout = fmt::format("{}s", vm.start_timeout)},
         {.name = "stop", .timeout = fmt::format("{}s", vm.stop_timeout)},
         {.name = "monitor", .interval = "10s", .timeout = "30s"},
-        {.name = "migrate_to", .timeout = "300s"},
+        {.name = "migrate_to", .timeout = fmt::format("{}s", migration_timeout_s(migration, vm))},
         {.name = "migrate_from", .timeout = "120s"}};
     if (!vm.guest_check.empty()) {
         operations.push_back({.name = "monitor",

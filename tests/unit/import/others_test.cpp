@@ -238,7 +238,7 @@ TEST(ClusterDefaults, that_twinsite_inherits_are_named) {
                 HasSubstr("will inherit is-managed=false"));
     EXPECT_THAT(findings_about(imported, "op_defaults"), HasSubstr("will inherit on-fail=block"));
     EXPECT_EQ(vm_named(imported, "v1")->stop_timeout, 600);
-    EXPECT_THAT(findings_about(imported, "v1"), HasSubstr("migrate_to 10min (300s)"));
+    EXPECT_THAT(findings_about(imported, "v1"), HasSubstr("migrate_from 10min (120s)"));
 }
 
 TEST(ClusterDefaults, of_pacemaker_1_1_decide_the_failback) {

@@ -65,6 +65,9 @@ TEST_F(FirstTopology, follows_from_the_options_and_the_hosts) {
     EXPECT_EQ(topology.luns[1].address, (site::Address{"2001:db8::102", 64, "eth1"}));
     EXPECT_EQ(topology.luns[1].mirror.secret_file, "/etc/twinsite/drbd.secret");
     EXPECT_TRUE(topology.migration.encrypt);
+    EXPECT_TRUE(topology.migration.auto_converge);
+    EXPECT_EQ(topology.migration.max_downtime_ms, 2000);
+    EXPECT_EQ(topology.policy.failback_delay, 120);
 }
 
 TEST_F(FirstTopology, takes_overrides_and_names_no_interface_that_differs) {
@@ -105,7 +108,7 @@ TEST_F(FirstTopology, detects_xen) {
     request.portal_networks = {"2001:db8::/64"};
     ASSERT_EQ(error(), "no error");
     EXPECT_TRUE(result()->xen());
-    EXPECT_FALSE(result()->migration.encrypt);
+    EXPECT_EQ(result()->migration, site::Migration{});
     EXPECT_GT(result()->nodes[0].reserve_mib, 8192);
 }
 
