@@ -14,6 +14,8 @@ namespace {
 using Names = std::vector<std::string>;
 using Steps = std::vector<Step>;
 
+constexpr const char* limit_migrations = "/lab/source/limit-migrations";
+
 /// "rz1-a:storage" is the node and the rest.
 std::string first_of(const std::string& target) {
     return target.substr(0, target.find(':'));
@@ -32,6 +34,10 @@ Steps in_lab(std::string command) {
 }
 Steps on_target(const Fault& fault, std::string command) {
     return {{0, first_of(fault.target), std::move(command)}};
+}
+/// twinsite's commands first wait for pending migrations, which may be slow.
+Steps planned_work(const Fault& fault, std::string command) {
+    return {{0, first_of(fault.target), std::move(command), std::chrono::seconds(200)}};
 }
 Steps nothing(const Fault& /*fault*/) {
     return {};
@@ -121,9 +127,12 @@ Names protocols(const SitePlan& plan) {
     groups.insert(groups.end(), plan.node_names.begin(), plan.node_names.end());
     return each_with({"corosync", "drbd"}, groups);
 }
+Names guests_from_any_node(const SitePlan& plan) {
+    return each_with(plan.node_names, plan.guest_names());
+}
 /// Without grants, nothing protects a disk from an administrator's mistakes.
 Names guests_on_any_node(const SitePlan& plan) {
-    return plan.grants ? each_with(plan.node_names, plan.guest_names()) : Names{};
+    return plan.grants ? guests_from_any_node(plan) : Names{};
 }
 /// "NODE:ADMIN:PDU:PDU". A false confirmation for a storage node would promote both copies.
 Names false_confirmations(const SitePlan& plan) {
@@ -205,8 +214,10 @@ Steps disturb(const Fault& fault, const char* how) {
                                  rest_of(fault.target), how));
 }
 Steps calm(const Fault& fault) {
-    return on_target(fault, fmt::format("tc qdisc delete dev {}0 root 2>/dev/null; true",
-                                        rest_of(fault.target)));
+    // netem has replaced the limit of a campaign with slow migrations.
+    const char* restore = first_of(fault.target) == "witness" ? "true" : limit_migrations;
+    return on_target(fault, fmt::format("tc qdisc delete dev {}0 root 2>/dev/null; {}",
+                                        rest_of(fault.target), restore));
 }
 
 /// Everything but what is kept for root; then the last pages, too.
@@ -245,8 +256,14 @@ Steps mend_mirror(const Fault& fault, const char* state, const char* action) {
 Steps move_lun(const Fault& fault, bool home) {
     const std::string what = rest_of(fault.target);
     const std::string sites = rest_of(what);
-    return on_target(fault, fmt::format("twinsite move lun {} --to {} --yes", first_of(what),
-                                        home ? rest_of(sites) : first_of(sites)));
+    return planned_work(fault, fmt::format("twinsite move lun {} --to {} --yes", first_of(what),
+                                           home ? rest_of(sites) : first_of(sites)));
+}
+
+/// A boot-sector guest ignores the request, so the command fails and leaves it running.
+Steps stop_slowly(const Fault& fault) {
+    return planned_work(fault, fmt::format("twinsite vm stop {} --timeout {:.0f} --yes; true",
+                                           rest_of(fault.target), fault.lasts));
 }
 
 Steps shut_down(const Fault& fault) {
@@ -336,8 +353,29 @@ const std::vector<FaultKind> kinds{
      },
      [](const Fault& f) { return in_lab("clock " + first_of(f.target)); }},
     {"drain", 5, 2, 20, every_node,
-     [](const Fault& f) { return on_target(f, "twinsite drain node " + f.target + " --yes"); },
-     [](const Fault& f) { return on_target(f, "twinsite undrain node " + f.target + " --yes"); }},
+     [](const Fault& f) { return planned_work(f, "twinsite drain node " + f.target + " --yes"); },
+     [](const Fault& f) {
+         return planned_work(f, "twinsite undrain node " + f.target + " --yes");
+     }},
+    {"standby", 4, 2, 40, every_node,
+     [](const Fault& f) { return on_target(f, "crm_standby --update on --node " + f.target); },
+     [](const Fault& f) { return on_target(f, "crm_standby --delete --node " + f.target); }},
+    {"slow-migration", 10, 20, 60, no_target,
+     [](const Fault&) {
+         return Steps{
+             {0, every_living_node, fmt::format("{} {}", limit_migrations, slow_migration_kbit)}};
+     },
+     [](const Fault&) {
+         return Steps{{0, every_living_node, limit_migrations}};
+     },
+     true},
+    {"unfit-host", 8, 15, 45, every_node,
+     [](const Fault& f) { return planned_work(f, "/lab/source/unfit on port"); },
+     [](const Fault& f) { return planned_work(f, "/lab/source/unfit off port"); }, true},
+    {"slow-shutdown", 8, 15, 45, guests_from_any_node, stop_slowly,
+     [](const Fault& f) {
+         return planned_work(f, fmt::format("twinsite vm start {} --yes", rest_of(f.target)));
+     }},
     {"move", 4, 2, 20, moves, [](const Fault& f) { return move_lun(f, false); },
      [](const Fault& f) { return move_lun(f, true); }},
     {"resolve", 3, 0, 0, resolutions,

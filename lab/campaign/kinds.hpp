@@ -14,12 +14,14 @@ namespace twinsite::lab {
 /// Step::node of what is done on each node that has power.
 inline constexpr const char* every_living_node = "*";
 
+/// At this rate, a boot-sector guest migrates in about 30 s.
+inline constexpr unsigned slow_migration_kbit = 200;
+
 /// One thing done to the lab.
 struct Step {
     double after = 0;    ///< seconds since the fault began
     std::string node;    ///< whose shell runs COMMAND; empty: it is a command of lab/lab
     std::string command; ///< on a node a shell line, else words
-    /// The default allows for twinsite's commands, which first wait for pending migrations.
     std::chrono::seconds timeout{20};
 };
 
@@ -33,6 +35,8 @@ struct FaultKind {
     /// Puts right what the fault broke and nothing else. May be repeated, and does no harm when the
     /// node has meanwhile lost power. An empty list: the cluster alone has to mend it.
     std::vector<Step> (*repair)(const Fault& fault);
+    /// It shows only during a migration, so the planner adds a command that causes some.
+    bool needs_migration = false;
 };
 
 const std::vector<FaultKind>& fault_kinds();

@@ -36,6 +36,7 @@ struct Options {
     unsigned keep_pause = 0;
     bool attach = false;
     bool no_grants = false;
+    bool slow_migrations = false;
 };
 
 class Director {
@@ -85,6 +86,15 @@ private:
         return words;
     }
 
+    Result<Stage*> ready() {
+        Stage* stage = TRY(arena_.ready());
+        if (options_.slow_migrations) {
+            TRY(stage->lab().order({"slow-migrations", "all", std::to_string(slow_migration_kbit)},
+                                   seconds(120)));
+        }
+        return stage;
+    }
+
     [[nodiscard]] bool enough() const {
         const bool late = options_.minutes != 0 &&
                           clock_.now() - began_ >= std::chrono::minutes(options_.minutes);
@@ -93,7 +103,7 @@ private:
 
     template <typename Plan>
     bool play_next(unsigned number, const Plan& plan) {
-        const auto stage = arena_.ready();
+        const auto stage = ready();
         if (!stage) {
             campaign_.ended = stage.error().message;
             return false;
@@ -138,7 +148,7 @@ private:
         const Finding::Kind kind = failed.findings.front().kind;
         std::vector<Fault> fewest =
             shrink(failed.faults, options_.shrink, [&](const std::vector<Fault>& faults) {
-                const auto stage = arena_.ready();
+                const auto stage = ready();
                 if (!stage) {
                     return false;
                 }
@@ -225,6 +235,8 @@ int main(int argc, char** argv) {
                    "Also keep the logs if a VM paused for more than this many seconds");
     app.add_flag("--no-grants", options.no_grants,
                  "Test the isolation policy without storage grants");
+    app.add_flag("--slow-migrations", options.slow_migrations,
+                 "Make every migration take 30 s or more");
     app.add_option("--multipath", options.multipath,
                    "Give these LUNs fixed portals on two fabrics: all, red or blue");
     app.add_flag("--attach", options.attach, "Use the running lab and leave it running");

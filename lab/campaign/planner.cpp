@@ -23,8 +23,14 @@ const FaultKind& choose_kind(Dice& dice, const SitePlan& plan) {
     return *dice.one_of(lots);
 }
 
-Fault choose_fault(Dice& dice, const SitePlan& plan, double at) {
-    const FaultKind& kind = choose_kind(dice, plan);
+const FaultKind& choose_command(Dice& dice, const SitePlan& plan) {
+    std::vector<const FaultKind*> commands{find_kind("drain"), find_kind("standby"),
+                                           find_kind("move")};
+    std::erase_if(commands, [&](const FaultKind* kind) { return kind->targets(plan).empty(); });
+    return *dice.one_of(commands);
+}
+
+Fault choose_fault(Dice& dice, const SitePlan& plan, const FaultKind& kind, double at) {
     return {std::string(kind.name), dice.one_of(kind.targets(plan)), at,
             dice.between(kind.shortest, kind.longest)};
 }
@@ -42,7 +48,13 @@ std::vector<Fault> plan_round(std::uint64_t seed, const SitePlan& plan, std::siz
     for (std::size_t waves = 3 + dice.below(6); waves > 0; --waves) {
         double at = begin;
         for (std::size_t count = 1 + dice.below(3); count > 0 && faults.size() < limit; --count) {
-            faults.push_back(choose_fault(dice, plan, at));
+            const FaultKind& kind = choose_kind(dice, plan);
+            faults.push_back(choose_fault(dice, plan, kind, at));
+            if (kind.needs_migration && faults.size() < limit) {
+                // The next wave follows the command, and so meets its migrations.
+                at += dice.between(1, longest_pause_in_a_wave);
+                faults.push_back(choose_fault(dice, plan, choose_command(dice, plan), at));
+            }
             begin = std::max(begin, faults.back().ends());
             at += dice.between(0, longest_pause_in_a_wave);
         }

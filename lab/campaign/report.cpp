@@ -12,8 +12,8 @@ namespace {
 
 constexpr Finding::Kind finding_kinds[] = {Finding::Kind::lost,          Finding::Kind::twice,
                                            Finding::Kind::io_error,      Finding::Kind::disk,
-                                           Finding::Kind::false_failure, Finding::Kind::hand,
-                                           Finding::Kind::status};
+                                           Finding::Kind::false_failure, Finding::Kind::restart,
+                                           Finding::Kind::hand,          Finding::Kind::status};
 
 /// One guest over all rounds.
 std::map<std::string, GuestReport> totals(const Campaign& campaign) {

@@ -1,7 +1,9 @@
 #include "lab/campaign/round.hpp"
 
 #include "lab/campaign/disks.hpp"
+#include "lab/campaign/host_watch.hpp"
 #include "lab/campaign/player.hpp"
+#include "lab/campaign/restarts.hpp"
 #include "lab/campaign/status_watch.hpp"
 #include "lab/scenario/instance_watch.hpp"
 
@@ -35,6 +37,22 @@ void judge_guests(Stage& stage, TimePoint began, RoundResult& result) {
                 {Kind::io_error, fmt::format("{} saw {} I/O errors", guest, report.io_errors)});
         }
         result.guests[guest] = report;
+    }
+}
+
+void judge_restarts(Stage& stage, TimePoint began, const std::vector<HostLoss>& losses,
+                    RoundResult& result) {
+    for (const std::string& guest : stage.plan().guest_names()) {
+        for (const Restart& restart : restarts_of(guest, stage.history(guest), began)) {
+            const std::string text =
+                fmt::format("{} ended on {} at {:.0f} s and booted at {:.0f} s", guest,
+                            restart.host, restart.silent, restart.booted);
+            if (const auto cause = cause_of(restart, stage.plan(), result.faults, losses)) {
+                result.notes.push_back(fmt::format("{}: {}", text, *cause));
+            } else {
+                result.findings.push_back({Finding::Kind::restart, text});
+            }
+        }
     }
 }
 
@@ -116,6 +134,8 @@ std::string_view name_of(Finding::Kind kind) {
         return "missing on disk";
     case Finding::Kind::false_failure:
         return "false failures";
+    case Finding::Kind::restart:
+        return "needless restarts";
     case Finding::Kind::hand:
         return "a hand needed";
     case Finding::Kind::status:
@@ -138,14 +158,15 @@ double RoundResult::longest_pause() const {
 }
 
 RoundResult play_round(Stage& stage, const std::vector<Fault>& faults, Milliseconds timeout,
-                       bool check_status) {
+                       bool strict) {
     const TimePoint began = stage.now();
     RoundResult result;
     result.faults = faults;
     const auto told_before = told_failures(stage.plan());
     InstanceWatch instances(stage);
+    HostWatch hosts(stage, began);
     std::optional<StatusWatch> status;
-    if (check_status) {
+    if (strict) {
         status.emplace(stage);
     }
     Player player(stage);
@@ -153,7 +174,10 @@ RoundResult play_round(Stage& stage, const std::vector<Fault>& faults, Milliseco
     const TimePoint repaired = stage.now();
     Status home = player.repair_the_rest(faults, timeout);
     if (home) {
-        home = stage.wait(timeout, [&] { return stage.missing_at_home(stage.observer({})); });
+        home = stage.wait(timeout, [&] {
+            const std::string missing = stage.missing_at_home(stage.observer({}));
+            return missing.empty() ? unfinished_migrations(stage) : missing;
+        });
     }
     result.home_after = seconds_between(repaired, stage.now());
     if (!home) {
@@ -165,7 +189,7 @@ RoundResult play_round(Stage& stage, const std::vector<Fault>& faults, Milliseco
         if (const auto single = stage.lab().order({"instances"}, timeout); !single) {
             result.findings.push_back({Finding::Kind::twice, single.error().message});
         }
-        const auto findings = [&] { return check_status ? remaining_findings(stage) : ""; };
+        const auto findings = [&] { return strict ? remaining_findings(stage) : ""; };
         if (const auto clean = stage.wait(std::chrono::seconds(120), findings); !clean) {
             result.findings.push_back({Finding::Kind::status, clean.error().message});
         }
@@ -174,6 +198,9 @@ RoundResult play_round(Stage& stage, const std::vector<Fault>& faults, Milliseco
     result.notes = player.notes();
     judge_watches(instances, status, result);
     judge_daemons(stage.plan(), told_before, result);
+    if (strict) {
+        judge_restarts(stage, began, hosts.finish(), result);
+    }
     result.seconds = seconds_between(began, stage.now());
     return result;
 }

@@ -12,7 +12,7 @@
 namespace twinsite::lab {
 
 struct Finding {
-    enum class Kind { lost, twice, io_error, disk, false_failure, hand, status };
+    enum class Kind { lost, twice, io_error, disk, false_failure, restart, hand, status };
 
     Kind kind;
     std::string text;
@@ -34,8 +34,9 @@ struct RoundResult {
 };
 
 /// Strikes on a lab where all is at home. After TIMEOUT without coming home a hand is needed, and
-/// the lab is left as it is. CHECK_STATUS requires a topology that has no findings of its own.
+/// the lab is left as it is. STRICT also judges `twinsite status` and the restarts. It requires
+/// boot-sector guests, room for all of them on any host, and a topology without findings.
 RoundResult play_round(Stage& stage, const std::vector<Fault>& faults, Milliseconds timeout,
-                       bool check_status = false);
+                       bool strict = false);
 
 } // namespace twinsite::lab

@@ -64,6 +64,14 @@ std::string StatusWatch::cause_of_outage(const std::string& guest) {
     return answered ? "" : "no node can reach Pacemaker";
 }
 
+std::string unfinished_migrations(Stage& stage) {
+    const auto found = stage.lab().on(
+        stage.observer({}),
+        "crm_mon -1 | grep Migrating; twinsite --output json status | jq -rn 'input.findings[] "
+        "| select(.code == \"vm-migration-waiting\") | .problem'");
+    return found ? std::string(trim(*found)) : found.error().message;
+}
+
 std::string remaining_findings(Stage& stage) {
     // These two describe recent events, and expire after some minutes.
     const auto findings = stage.lab().on(

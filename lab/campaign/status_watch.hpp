@@ -30,6 +30,9 @@ private:
     std::jthread thread_;
 };
 
+/// The migrations that run, or wait for their next attempt; empty if there are none.
+std::string unfinished_migrations(Stage& stage);
+
 /// What `twinsite status` still reports after a repair; empty if it is clean.
 std::string remaining_findings(Stage& stage);
 

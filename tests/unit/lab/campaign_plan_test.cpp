@@ -4,6 +4,7 @@
 
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <set>
 
 namespace twinsite::lab {
@@ -59,6 +60,25 @@ TEST(CampaignPlan, every_kind_is_played_and_only_where_it_can_happen) {
         EXPECT_EQ(played.contains("fabric-cut"), plan.luns.at("red").multipath);
         EXPECT_EQ(played.size(), fault_kinds().size() - (witness ? 0 : 15));
     }
+}
+
+TEST(CampaignPlan, slow_migrations_and_unfit_hosts_meet_a_command) {
+    const std::set<std::string> commands{"drain", "standby", "move"};
+    unsigned met = 0;
+    for (unsigned number = 1; number < 100; ++number) {
+        const auto faults = plan_round(seed_of_round(1, number), two_sites(true), 100);
+        for (const Fault& fault : faults) {
+            const auto is_command_meanwhile = [&](const Fault& other) {
+                return commands.contains(other.kind) && fault.at < other.at &&
+                       other.at < fault.ends();
+            };
+            if (fault.kind == "slow-migration" || fault.kind == "unfit-host") {
+                EXPECT_TRUE(std::ranges::any_of(faults, is_command_meanwhile)) << to_text(faults);
+                ++met;
+            }
+        }
+    }
+    EXPECT_GT(met, 20U);
 }
 
 TEST(CampaignPlan, what_is_broken_for_a_time_is_repaired) {
