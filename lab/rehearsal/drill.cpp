@@ -255,8 +255,9 @@ private:
     void come_home() {
         set_failback(true);
         const std::string& node = topology_.nodes.front().name;
-        const Status home =
-            stage_.wait(to_come_home + to_boot_, [&] { return stage_.missing_at_home(node); });
+        const seconds delay(topology_.policy.failback_delay);
+        const Status home = stage_.wait(to_come_home + to_boot_ + delay,
+                                        [&] { return stage_.missing_at_home(node); });
         script_.must(home, "no failback after the repair");
         event_.home_again = home.has_value();
         if (!home) {
