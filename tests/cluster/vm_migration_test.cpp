@@ -95,12 +95,12 @@ void await_one_that_counts(Script& script, const Journey& journey, std::string_v
     });
 }
 
-/// What the agent said of the migration in the source's log; "" when it has not ended.
+/// What the agent said of the last failed migration in the source's log; "" if there is none.
 std::string failed_migration(Script& script, const Journey& journey) {
-    const auto said =
-        script.lab().on(journey.source, fmt::format("grep 'vm_{} migrate_to.*exited with status' "
-                                                    "/var/log/pacemaker/pacemaker.log | tail -n 1",
-                                                    journey.guest));
+    const auto said = script.lab().on(
+        journey.source, fmt::format("grep 'vm_{} migrate_to.*exited with status [1-9]' "
+                                    "/var/log/pacemaker/pacemaker.log | tail -n 1",
+                                    journey.guest));
     return said ? std::string(trim(*said)) : std::string();
 }
 
@@ -145,48 +145,56 @@ Journey break_network(Script& script) {
     return journey;
 }
 
-EventResult network_breaks(Stage& stage) {
-    Script script(stage);
-    await_home(script, seconds(120));
-    const Journey journey = break_network(script);
+/// The guest runs on where it was, and nobody has to clear a failure.
+void must_stay(Script& script, const Journey& journey) {
+    Stage& stage = script.stage();
     await_one_that_counts(script, journey, "one guest, and it counts");
-    await_settled(script, journey.target);
+    await_settled(script, journey.source);
     await_one_that_counts(script, journey, "one guest, when the cluster rests");
-    script.must(script.lab().join({journey.source, "cluster"}), "join");
-    forget_and_go_home(script, journey, journey.target);
-    return script.done();
-}
-
-/// An admin who would rather have the guest stay than restart says so: on-fail=block.
-EventResult network_breaks_and_the_guest_stays(Stage& stage) {
-    Script script(stage);
-    await_home(script, seconds(120));
-    const std::string node = node_of_first_site(stage.plan(), true);
-    const auto on_fail = [&](const char* answer) {
-        for (const std::string& guest : stage.plan().guest_names()) {
-            script.run(node, fmt::format("pcs resource update vm_{} op migrate_to timeout=300s "
-                                         "on-fail={}",
-                                         guest, answer));
-        }
-    };
-    on_fail("block");
-    const Journey journey = break_network(script);
-    await_one_that_counts(script, journey, "one guest, and it counts");
-    // "crm_resource --wait" does not end as long as a resource is blocked.
-    script.await(seconds(60), "Pacemaker leaves it alone", [&]() -> std::string {
-        const auto line = script.lab().on(
-            journey.target, fmt::format("crm_mon -1 | grep 'vm_{}.*(blocked)'", journey.guest));
-        return line ? "" : "it is not blocked";
-    });
     script.must(stage.hold(seconds(15), [&] { return stage.missing_counts({journey.guest}); }),
                 "it counts on");
+    script.must(script.so_far(journey.guest).restarts == journey.restarts, "it was restarted");
+}
+
+void break_network_and_retry(Script& script) {
+    Stage& stage = script.stage();
+    const Journey journey = break_network(script);
+    must_stay(script, journey);
     script.must(stage.heard_on(journey.guest) == journey.source, "it did not stay at its source");
+    script.run(journey.target, "twinsite --output json status | grep vm-migration-waiting");
     script.must(script.lab().join({journey.source, "cluster"}), "join");
+    script.await(seconds(300), "the migration is retried",
+                 [&] { return stage.heard_on(journey.guest) == journey.target ? "" : "not yet"; });
+    await_settled(script, journey.target);
     forget_and_go_home(script, journey, journey.target);
-    on_fail("restart");
     script.must(script.so_far(journey.guest).restarts == journey.restarts,
                 journey.guest + " was restarted");
     script.must_not_restart({journey.guest});
+}
+
+EventResult network_breaks(Stage& stage) {
+    Script script(stage);
+    await_home(script, seconds(120));
+    break_network_and_retry(script);
+    return script.done();
+}
+
+/// Earlier releases kept the guest only with this setting, so clusters may still have it.
+EventResult network_breaks_with_on_fail_block(Stage& stage) {
+    Script script(stage);
+    await_home(script, seconds(120));
+    const auto edit_operations = [&](const char* substitution) {
+        for (const std::string& guest : stage.plan().guest_names()) {
+            script.run(
+                node_of_first_site(stage.plan(), true),
+                fmt::format(R"(cibadmin -Q --xpath "//*[@id='vm_{}']//op[@name='migrate_to']" |
+                                      sed '1{}' | cibadmin --replace --scope resources --xml-pipe)",
+                            guest, substitution));
+        }
+    };
+    edit_operations(R"(s/<op /&on-fail="block" /)");
+    break_network_and_retry(script);
+    edit_operations(R"(s/ on-fail="block"//)");
     return script.done();
 }
 
@@ -197,10 +205,8 @@ EventResult target_loses_power(Stage& stage) {
                                    node_of_first_site(stage.plan(), false));
     script.must(script.lab().power(journey.target, "off"), "pull the plug");
     await_fenced(script, journey.target, journey.source);
-    await_one_that_counts(script, journey, "one guest, and it counts");
-    await_settled(script, journey.source);
+    must_stay(script, journey);
     script.tell(failed_migration(script, journey));
-    await_one_that_counts(script, journey, "one guest, when the cluster rests");
     script.must(script.lab().power(journey.target, "on"), "put the plug back");
     forget_and_go_home(script, journey, journey.source);
     return script.done();
@@ -222,7 +228,8 @@ EventResult source_loses_power(Stage& stage) {
     return script.done();
 }
 
-/// Pacemaker fails the LUN over only when migrate_to has ended, which needs the LUN.
+/// Pacemaker fails the LUN over only when migrate_to has ended, which needs the LUN or
+/// must yield.
 EventResult storage_host_loses_power(Stage& stage) {
     Script script(stage);
     await_home(script, seconds(120));
@@ -237,6 +244,7 @@ EventResult storage_host_loses_power(Stage& stage) {
         return script.done();
     }
     const Journey journey{guests.front(), nodes.back(), nodes_of(plan, near).back()};
+    const std::string of_before = failed_migration(script, journey);
     // With a write under way. Else so small a guest has left before the plug is pulled.
     script.run(storage, "drbdadm suspend-io all");
     script.run(journey.target,
@@ -252,9 +260,11 @@ EventResult storage_host_loses_power(Stage& stage) {
     script.await(seconds(120), "all guests count",
                  [&] { return stage.missing_counts(stage.plan().guest_names()); });
     const std::string said = failed_migration(script, journey);
-    script.must(said.find("storage was unreachable") != std::string::npos,
-                "the migration was not given up: " + said);
+    script.must(said != of_before, "the migration was not given up");
     script.tell(said);
+    const GuestReport report = script.so_far(journey.guest);
+    script.must(report.longest_pause < 30, "the failover waited for the agent's storage timeout");
+    script.must(report.restarts == 0, "it was restarted");
     script.must(script.lab().power(storage, "on"), "put the plug back");
     forget_and_go_home(script, journey, journey.target);
     return script.done();
@@ -277,10 +287,20 @@ Journey depart_again(Script& script) {
     return depart(script, source, target);
 }
 
-/// CHANGE aborts the transition; then the migration goes on, and succeeds.
+/// CHANGE aborts the transition too late for the migration to yield: the agent is stopped until
+/// libvirt has completed it.
 void abandon(Script& script, const Journey& journey, const std::string& change) {
+    const char* agent = "-f '[o]cf/resource.d/twinsite/vm migrate_to'";
+    script.run(journey.source, fmt::format("pkill -STOP {}", agent));
     script.run(journey.target, change);
     script.run(journey.target, fmt::format("pkill -CONT -f '[g]uest={}'", journey.guest));
+    script.await(seconds(60), "it has left the source", [&] {
+        return script.lab().on(journey.source,
+                               fmt::format("! pgrep -f '[g]uest={}'", journey.guest))
+                   ? ""
+                   : "not yet";
+    });
+    script.run(journey.source, fmt::format("pkill -CONT {}", agent));
     script.await(seconds(90), "it runs on the target", [&] {
         return script.stage().heard_on(journey.guest) == journey.target ? "" : "not yet";
     });
@@ -378,9 +398,9 @@ TEST(VmMigrationCut, the_migration_network_breaks) {
           network_breaks});
 }
 
-TEST(VmMigrationCut, the_migration_network_breaks_and_the_guest_is_to_stay) {
-    play({"vm-network-stay", "the same, and Pacemaker was told to leave the guest where it is",
-          network_breaks_and_the_guest_stays});
+TEST(VmMigrationCut, the_migration_network_breaks_with_on_fail_block) {
+    play({"vm-network-stay", "the same, with a permanent on-fail=block",
+          network_breaks_with_on_fail_block});
 }
 
 TEST(VmMigrationCut, the_target_loses_power) {
