@@ -21,8 +21,8 @@ using namespace twinsite;
 /// Longer than a planned move of the server.
 constexpr std::chrono::seconds server_timeout{8};
 constexpr std::chrono::seconds unmount_wait{2};
-/// For guests that are still migrating away.
-constexpr std::chrono::hours longest_unmount{1};
+/// For guests that are still migrating away, or that stay because they cannot.
+constexpr std::chrono::days longest_unmount{30};
 
 ocf::Description mount_description() {
     return {"nfs-mount",

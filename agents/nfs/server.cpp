@@ -26,6 +26,9 @@ namespace fs = std::filesystem;
 /// An upper bound: it ends when all recorded clients have returned.
 constexpr std::chrono::seconds grace_time{30};
 constexpr Milliseconds lease_poll{500};
+constexpr Milliseconds address_poll{20};
+/// Then the monitor fails, and Pacemaker restarts the server.
+constexpr std::chrono::hours longest_address_wait{24};
 constexpr Milliseconds helper_poll{10};
 constexpr Milliseconds helper_timeout{15000};
 constexpr Milliseconds membership_timeout{5000};
@@ -144,8 +147,8 @@ Status mount_control_files(const fs::path& runtime) {
 }
 
 /// In a child process, because it waits for the disk.
-Status set_server_threads(const std::string& name, unsigned count, const Host& host) {
-    return host.run({"tee", runtime_directory(name) / "nfsd/threads"}, fmt::format("{}\n", count));
+Status end_server_threads(const std::string& name, const Host& host) {
+    return host.run({"tee", runtime_directory(name) / "nfsd/threads"}, "0\n");
 }
 
 bool has_server_threads(const std::string& name) {
@@ -188,6 +191,51 @@ void watch_first_leases(const std::string& name, const Host& host) {
     }
 }
 
+/// Connections then queue until there are threads: a client that is refused waits 3 s.
+Status open_server_port(const std::string& name) {
+    return write_attribute(runtime_directory(name) / "nfsd/portlist", "tcp 2049\n");
+}
+
+process::LockedBackground address_watcher(const std::string& name, const Host& host) {
+    return {runtime_directory(name) / "address-watcher", host.clock};
+}
+
+/// Writes from this process, so that no write is left once it has been killed.
+Status restart_threads_at_address(const Server& server, Clock& clock) {
+    const fs::path threads = runtime_directory(server.name) / "nfsd/threads";
+    if (has_server_threads(server.name)) {
+        TRY(write_attribute(threads, "0\n"));
+        TRY(open_server_port(server.name));
+    }
+    if (!poll_until(clock, Deadline::after(clock, longest_address_wait), address_poll,
+                    [&] { return has_address(server).value_or(false); })) {
+        return fail(ErrorKind::timeout, server.ip + " has not been started");
+    }
+    return write_attribute(threads, fmt::format("{}\n", server.threads));
+}
+
+/// The grace period and the leases run out while there are threads, so there are none while no host
+/// can connect. Any number of other actions may come between the server's and the address's.
+Status serve_once_reachable(const Server& server, const Host& host) {
+    TRY(lease_watcher(server.name, host).end(host.deadline, Milliseconds(0)));
+    return address_watcher(server.name, host).begin([&] {
+        const Status serving = in_server_namespaces(
+            server, [&] { return restart_threads_at_address(server, host.clock); });
+        if (serving) {
+            watch_first_leases(server.name, host);
+        } else {
+            log::error("cannot start the NFS server: {}", serving.error().message);
+        }
+    });
+}
+
+Status suspend_without_address(const Server& server, const Host& host) {
+    bool reachable = true;
+    TRY(in_server_namespaces(
+        server, [&] { return has_address(server).map([&](bool has) { reachable = has; }); }));
+    return reachable ? Status() : serve_once_reachable(server, host);
+}
+
 } // namespace
 
 Result<bool> server_exists(const std::string& name) {
@@ -212,18 +260,16 @@ Status start_server(const Server& server, const Host& host) {
     TRY(create_network(server, host));
     TRY(in_server_namespaces(server, [&] { return mount_control_files(runtime); }));
     TRY(ensure_helpers(server, host));
-    const auto serve = [&]() -> Status {
+    const auto configure = [&]() -> Status {
         TRY(write_attribute(runtime / "nfsd/versions", "-2 -3 +4 -4.0\n"));
         TRY(write_attribute(runtime / "nfsd/nfsv4leasetime",
                             fmt::format("{}\n", lease_time.count())));
         TRY(write_attribute(runtime / "nfsd/nfsv4gracetime",
                             fmt::format("{}\n", grace_time.count())));
-        TRY(write_attribute(runtime / "nfsd/portlist", "tcp 2049\n"));
-        return set_server_threads(server.name, server.threads, host);
+        return open_server_port(server.name);
     };
-    TRY(in_server_namespaces(server, serve));
-    watch_first_leases(server.name, host);
-    return {};
+    TRY(in_server_namespaces(server, configure));
+    return serve_once_reachable(server, host);
 }
 
 Status stop_server(const Server& server, const Host& host) {
@@ -231,15 +277,17 @@ Status stop_server(const Server& server, const Host& host) {
         return {};
     }
     const fs::path runtime = runtime_directory(server.name);
+    const bool waited = address_watcher(server.name, host).alive();
+    TRY(address_watcher(server.name, host).end(host.deadline, Milliseconds(0)));
     TRY(lease_watcher(server.name, host).end(host.deadline, Milliseconds(0)));
     const bool served = has_server_threads(server.name);
     if (::access((runtime / "nfsd/threads").c_str(), F_OK) == 0) {
-        const Status ended = set_server_threads(server.name, 0, host);
+        const Status ended = end_server_threads(server.name, host);
         TRY(served ? ended : Status());
     }
     TRY(end_helper(server.name, "rpc.mountd", host));
     TRY(end_helper(server.name, "nfsdcld", host));
-    if (served && examine_file_system(server.directory)) {
+    if ((served || waited) && examine_file_system(server.directory)) {
         static_cast<void>(write_note(records_directory(server) / "stopped", ""));
     }
     for (const char* name : {"nfsd", "pipes"}) {
@@ -256,11 +304,15 @@ Status stop_server(const Server& server, const Host& host) {
 }
 
 Result<int> monitor_server(const Server& server, const Host& host) {
-    if (!has_server_threads(server.name)) {
+    const bool waits = address_watcher(server.name, host).alive();
+    if (!waits && !has_server_threads(server.name)) {
         return fail(ErrorKind::internal, "the NFS server has no threads");
     }
     const auto usage = TRY(examine_file_system(server.directory));
     TRY(ensure_helpers(server, host));
+    if (const Status done = waits ? Status() : suspend_without_address(server, host); !done) {
+        log::warning("locks may expire while the address is stopped: {}", done.error().message);
+    }
     const std::uint64_t used = usage.f_blocks - usage.f_bfree;
     const std::uint64_t usable = std::max<std::uint64_t>(1, used + usage.f_bavail);
     return static_cast<int>((used * 100 + usable - 1) / usable); // as df(1) does

@@ -43,12 +43,14 @@ struct Host {
     }
 };
 
+/// It begins to serve, and its grace period with it, as soon as its address has been added.
 Status start_server(const Server& server, const Host& host);
 /// Also removes what an interrupted start has left.
 Status stop_server(const Server& server, const Host& host);
 /// Whether any part of it exists on this node.
 Result<bool> server_exists(const std::string& name);
-/// Restarts helper daemons that have died. Returns the percentage of the file system in use.
+/// Restarts helper daemons that have died, and suspends a server that has lost its address. Returns
+/// the percentage of the file system in use.
 Result<int> monitor_server(const Server& server, const Host& host);
 Status reload_exports(const Server& server);
 
@@ -68,6 +70,8 @@ Status remove_network(const std::string& name, const Host& host);
 /// Runs WORK in that namespace, and under a host name that is the same on every node: clients
 /// reclaim their locks only from a server with the same name.
 Status in_server_namespaces(const Server& server, const std::function<Status()>& work);
+/// Whether the caller's network namespace has the server's address.
+Result<bool> has_address(const Server& server);
 
 /// Removes the nodes that have left the cluster from the DATABASE of nfsdcld, so that the grace
 /// period ends as soon as the others have reclaimed their locks.

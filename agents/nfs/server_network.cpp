@@ -117,4 +117,13 @@ Status in_server_namespaces(const Server& server, const std::function<Status()>&
     return work();
 }
 
+Result<bool> has_address(const Server& server) {
+    const auto wanted = TRY(network::parse_ip_address(server.ip));
+    const auto kernel = TRY(network::open_network(runtime_root));
+    const auto assigned = TRY(kernel->addresses(wanted.family()));
+    return std::ranges::any_of(assigned, [&](const network::AssignedAddress& each) {
+        return each.address == wanted && !each.tentative;
+    });
+}
+
 } // namespace twinsite::nfs

@@ -148,6 +148,68 @@ class Datastores(unittest.TestCase):
         self.assertTrue(self.writes(guest))
         self.assertFalse(can_write(f"{ONE}/a.qcow2"))
 
+    def assert_lock_is_kept(self, guest):
+        self.assertTrue(self.writes(guest))
+        self.assertFalse(can_write(f"{ONE}/a.qcow2"))
+
+    def monitor_without_address(self, seconds):
+        """As Pacemaker does, on a server that is short of memory."""
+        for _ in range(seconds // 5):
+            time.sleep(5)
+            Path("/proc/sys/vm/drop_caches").write_text("2\n")
+            agent("nfs-server", "monitor", "one")
+
+    def test_a_guest_keeps_its_lock_if_the_address_starts_after_the_grace_time(self):
+        guest = self.guest(ONE)
+        withdraw("one")
+        agent("nfs-server", "start", "one")
+        self.monitor_without_address(40)
+        agent("vip", "start", "one")
+        self.assert_lock_is_kept(guest)
+
+    def test_a_guest_keeps_its_lock_if_the_server_stops_long_after_the_address(self):
+        guest = self.guest(ONE)
+        agent("vip", "stop", "one")
+        self.monitor_without_address(30)
+        withdraw("one")
+        serve("one")
+        self.assert_lock_is_kept(guest)
+
+    def test_a_guest_keeps_its_lock_if_a_move_is_reversed_or_the_address_restarts(self):
+        guest = self.guest(ONE)
+        withdraw("one")
+        agent("nfs-server", "start", "one")
+        agent("nfs-server", "start", "one")
+        withdraw("one")
+        sh("drbdadm secondary one && drbdadm primary one")
+        serve("one")
+        self.assert_lock_is_kept(guest)
+        agent("vip", "stop", "one")
+        self.monitor_without_address(5)
+        agent("vip", "start", "one")
+        self.assert_lock_is_kept(guest)
+        agent("nfs-server", "monitor", "one")
+
+    def test_a_server_that_no_longer_waits_for_its_address_has_failed(self):
+        withdraw("one")
+        agent("nfs-server", "start", "one")
+        os.kill(int(Path("/run/twinsite-nfs/one/address-watcher").read_text()), 9)
+        time.sleep(1)
+        self.assertIn("no threads", agent("nfs-server", "monitor", "one", status=1))
+        withdraw("one")
+        serve("one")
+        self.assertTrue(eventually(lambda: can_write(f"{ONE}/a.qcow2"), 40))
+
+    def test_a_guest_on_a_standby_host_keeps_its_lock_through_a_move(self):
+        guest = self.guest(ONE)
+        agent("nfs-mount", "stop", "one")
+        withdraw("one")
+        time.sleep(5)
+        serve("one")
+        self.assert_lock_is_kept(guest)
+        guest.kill()
+        self.assertTrue(eventually(lambda: not is_mounted(ONE), 10))
+
     def test_an_isolated_host_loses_its_lock_and_writes_no_more(self):
         guest = self.isolated_guest()
         self.assertTrue(eventually(lambda: can_write(f"{ONE}/a.qcow2"), 15))
