@@ -14,11 +14,13 @@ namespace {
 
 constexpr std::string_view record_magic = "twinsite-firmware-state";
 constexpr std::size_t packed_sector = 512;
+constexpr int most_readings = 8;
 
 struct RecordCopy {
     std::int64_t generation = 0; ///< 0: not intact
     std::string content{};
     bool blank = false;
+    std::string damaged{}; ///< what was read instead
 };
 
 std::size_t aligned_size(std::size_t bytes) {
@@ -77,19 +79,20 @@ Result<RecordCopy> read_copy(Volume& volume, Part part, std::size_t copy) {
     const std::size_t start = bytes.find('\n') + 1;
     const auto words = split(std::string_view(bytes).substr(0, start));
     if (words.size() < 2 || words[0] != record_magic) {
-        return RecordCopy{.blank = bytes.find_first_not_of('\0') == std::string::npos};
+        return RecordCopy{.blank = bytes.find_first_not_of('\0') == std::string::npos,
+                          .damaged = bytes};
     }
     if (const Status known = check_format_version(words[1], fmt::format("the {}", part_name(part)));
         !known && is_newer_format(known.error())) {
         return fail(known.error());
     }
     if (words.size() != 6) {
-        return RecordCopy{};
+        return RecordCopy{.damaged = bytes};
     }
     const auto generation = parse_integer(words[3], 1, INT64_MAX - 1);
     const auto length = parse_integer(words[4], 0, slot_bytes - io_alignment);
     if (!generation || !length) {
-        return RecordCopy{};
+        return RecordCopy{.damaged = bytes};
     }
     const std::size_t end = start + static_cast<std::size_t>(*length);
     if (end > io_alignment) {
@@ -99,7 +102,7 @@ Result<RecordCopy> read_copy(Volume& volume, Part part, std::size_t copy) {
     const std::string payload = bytes.substr(start);
     auto content = unpack_sectors(payload);
     if (!content || bytes != encode_record(part, *generation, payload)) {
-        return RecordCopy{};
+        return RecordCopy{.damaged = bytes};
     }
     return RecordCopy{*generation, *std::move(content)};
 }
@@ -119,14 +122,26 @@ Status MemoryVolume::write(std::size_t offset, std::string_view data) {
 }
 
 Result<std::string> load(Volume& volume, Part part) {
-    const RecordCopy first = TRY(read_copy(volume, part, 0));
-    const RecordCopy second = TRY(read_copy(volume, part, 1));
-    if (first.generation == 0 && second.generation == 0) {
-        return fail(ErrorKind::protocol,
-                    fmt::format("the {} is {}; restore the VM from a backup", part_name(part),
-                                first.blank && second.blank ? "empty" : "damaged"));
+    // The source of a migration may be writing, and one change can tear the readings of both
+    // copies.
+    std::string previous;
+    for (int reading = 0; reading < most_readings; ++reading) {
+        const RecordCopy first = TRY(read_copy(volume, part, 0));
+        const RecordCopy second = TRY(read_copy(volume, part, 1));
+        if (first.generation > 0 || second.generation > 0) {
+            return first.generation >= second.generation ? first.content : second.content;
+        }
+        std::string both = first.damaged + second.damaged;
+        if (both == previous) {
+            return fail(ErrorKind::protocol,
+                        fmt::format("the {} is {}; restore the VM from a backup", part_name(part),
+                                    first.blank && second.blank ? "empty" : "damaged"));
+        }
+        previous = std::move(both);
     }
-    return first.generation >= second.generation ? first.content : second.content;
+    return fail(ErrorKind::conflict,
+                fmt::format("the {} changed during each attempt to read it; try again later",
+                            part_name(part)));
 }
 
 Status store(Volume& volume, Part part, std::string_view content) {

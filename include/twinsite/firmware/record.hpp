@@ -43,7 +43,8 @@ public:
 };
 
 /// The newest intact copy; "" if the part was initialized but libvirt has yet to create it.
-/// Error protocol: no copy is intact, or one has a newer format. Others are those of VOLUME.
+/// Error protocol: no copy is intact, or one has a newer format. Error conflict: another host keeps
+/// writing it. Others are those of VOLUME.
 Result<std::string> load(Volume& volume, Part part);
 
 /// Returns once both copies are durable. If it is interrupted, load() finds the old or the new one.

@@ -85,6 +85,46 @@ TEST(FirmwareRecord, damage_to_one_copy_loses_nothing_and_to_both_is_an_error) {
     }
 }
 
+/// The source of a migration stores a new state before each of the first reads.
+class BusyVolume : public MemoryVolume {
+public:
+    explicit BusyVolume(int changes)
+        : changes_left_(changes) {
+        change();
+    }
+
+    Result<std::string> read(std::size_t offset, std::size_t bytes) override {
+        if (changes_left_-- > 0) {
+            change();
+        }
+        return source_.read(offset, bytes);
+    }
+
+    std::string content;
+
+private:
+    void change() {
+        content = std::string(9000, 'x') + std::to_string(changes_left_);
+        EXPECT_TRUE(store(source_, Part::tpm, content));
+    }
+
+    MemoryVolume source_;
+    int changes_left_;
+};
+
+TEST(FirmwareRecord, a_volume_that_is_being_written_is_not_damaged) {
+    for (const int changes : {4, 8}) {
+        BusyVolume volume(changes);
+        const auto loaded = load(volume, Part::tpm);
+        ASSERT_TRUE(loaded) << loaded.error().message;
+        EXPECT_TRUE(*loaded == volume.content);
+    }
+    BusyVolume restless(1'000'000);
+    const Error error = load(restless, Part::tpm).error();
+    EXPECT_EQ(error.kind, ErrorKind::conflict); // which the caller retries
+    EXPECT_THAT(error.message, HasSubstr("changed during each attempt to read it"));
+}
+
 TEST(FirmwareRecord, a_newer_format_is_neither_read_nor_overwritten) {
     MemoryVolume volume;
     ASSERT_TRUE(store(volume, Part::variables, "old"));
