@@ -37,6 +37,8 @@ Result<Locks> locks(Environment& env, const MigrateVmRequest& request);
 struct GuestShutdown {
     std::optional<Milliseconds> timeout{}; ///< default: the longest of the VMs' timeouts
     bool force = false;                    ///< power off at once
+    /// As Pacemaker's stop does, each guest after its own timeout.
+    bool power_off_at_timeout = false;
     /// Edits the CIB so that Pacemaker stops a VM. Default: sets its target-role.
     std::function<void(site::Xml& cib, const std::string& vm)> keep_stopped{};
 };

@@ -1,5 +1,7 @@
 // Changing the CIB: the steps that apply, drain, move and all topology edits share.
 #include "lib/operations/cluster/partial_change.hpp"
+#include "lib/operations/vms/interrupted_guests.hpp"
+#include "lib/operations/vms/migration_states.hpp"
 
 #include <twinsite/arbiter/client.hpp>
 #include <twinsite/base/text.hpp>
@@ -94,45 +96,76 @@ Result<site::Xml> wait_until_stopped(Environment& env, const site::Removal& remo
 }
 
 /// An agent may change the attributes of its own resource when it stops.
-site::Xml remaining_configuration(site::Xml& cib, const site::Removal& removal) {
-    site::Xml configuration = cib.ensure("configuration");
+site::Xml remaining_configuration(site::Xml cib, const site::Removal& removal,
+                                  const HeldGuests& held) {
+    site::Xml& configuration = cib.ensure("configuration");
+    held.erase_traces(configuration);
     std::erase_if(configuration.ensure("resources").children, [&](const site::Xml& resource) {
         return std::ranges::count(removal.resources, resource.get("id")) > 0;
     });
-    return configuration;
+    return std::move(configuration);
 }
 
-/// Stops the running resources that the change removes. Returns the CIB to change afterwards.
-Result<site::Xml> stop_removed_resources(Environment& env, const Prediction& prediction,
-                                         const ChangeOptions& options) {
+/// The running resources that must stop before the change removes them.
+Result<site::Removal> resources_to_stop(Environment& env, const Prediction& prediction,
+                                        const ChangeOptions& options) {
     const site::Xml& before = prediction.before;
     if (!env.cluster.acts()) {
-        return before;
+        return site::Removal();
     }
-    const auto removal =
+    auto removal =
         site::removed_while_running(before, prediction.after, TRY(env.cluster.state_in(before)));
-    if (removal.empty() || (site::after_maintenance(before) && options.allow_restarts)) {
-        return before;
+    if (removal.empty() || !site::after_maintenance(before)) {
+        return removal;
     }
-    if (site::after_maintenance(before)) {
+    if (options.allow_restarts) {
+        return site::Removal();
+    }
+    return fail(
+        ErrorKind::conflict,
+        removed_resources(removal) +
+            " would be removed while running, because nothing is stopped in maintenance mode; "
+            "nothing was changed. Add --allow-restarts to leave it running unmanaged, and run "
+            "\"crm_resource --refresh\" before maintenance mode ends.");
+}
+
+/// Stops the resources of REMOVAL. Returns the CIB to change afterwards.
+Result<site::Xml> stop_removed_resources(Environment& env, const site::Xml& before,
+                                         const site::Removal& removal, const HeldGuests& held,
+                                         const ChangeOptions& options) {
+    const auto check_unchanged = [&](const site::Xml& earlier, const site::Xml& later) -> Status {
+        if (remaining_configuration(earlier, removal, held) ==
+            remaining_configuration(later, removal, held)) {
+            return {};
+        }
         return fail(
             ErrorKind::conflict,
-            removed_resources(removal) +
-                " would be removed while running, because nothing is stopped in maintenance mode; "
-                "nothing was changed. Add --allow-restarts to leave it running unmanaged, and run "
-                "\"crm_resource --refresh\" before maintenance mode ends.");
+            fmt::format("another client changed the configuration while {} was stopping; "
+                        "nothing else was changed. Run the same command again.",
+                        removal.empty() ? join(held.resources, ", ") : removed_resources(removal)));
+    };
+    site::Xml now = before;
+    if (!held.resources.empty()) {
+        now = TRY(env.cluster.read());
+        TRY(check_unchanged(before, now));
     }
-    site::Xml stopped = site::stopped_first(before, removal);
-    TRY(replace_configuration(env, before, stopped));
-    auto now =
-        TRY(wait_until_stopped(env, removal, options.wait.value_or(std::chrono::minutes(10))));
-    if (remaining_configuration(stopped, removal) != remaining_configuration(now, removal)) {
-        return fail(ErrorKind::conflict,
-                    fmt::format("another client changed the configuration while {} was stopping; "
-                                "nothing else was changed. Run the same command again.",
-                                removed_resources(removal)));
+    if (!removal.empty()) {
+        const site::Xml stopped = site::stopped_first(now, removal);
+        TRY(replace_configuration(env, now, stopped));
+        now =
+            TRY(wait_until_stopped(env, removal, options.wait.value_or(std::chrono::minutes(10))));
+        TRY(check_unchanged(stopped, now));
     }
     return now;
+}
+
+/// No guest is shut down for a change that is bound to be refused.
+Status check_still_current(Environment& env, const site::Xml& before) {
+    const site::Xml now = TRY(env.cluster.read());
+    return remaining_configuration(before, {}, {}) == remaining_configuration(now, {}, {})
+               ? Status()
+               : fail(ErrorKind::conflict, "the cluster's configuration changed in the meantime; "
+                                           "nothing was changed. Run the same command again.");
 }
 
 Status make_cib_change(Environment& env, const Prediction& prediction,
@@ -143,8 +176,19 @@ Status make_cib_change(Environment& env, const Prediction& prediction,
     if (waited && !options.allow_restarts) {
         TRY(check_still_harmless(env, prediction, *std::move(waited)));
     }
-    const site::Xml before = TRY(stop_removed_resources(env, prediction, options));
-    return replace_configuration(env, before, prediction.after);
+    const site::Removal removal = TRY(resources_to_stop(env, prediction, options));
+    auto interrupted = moved_resources(prediction.interruptions);
+    interrupted.insert(interrupted.end(), removal.primitives.begin(), removal.primitives.end());
+    if (!interrupted.empty() && env.cluster.acts()) {
+        TRY(check_still_current(env, prediction.before));
+    }
+    return with_guests_shut_down(env, interrupted, [&](const HeldGuests& held) -> Status {
+        const site::Xml before =
+            TRY(stop_removed_resources(env, prediction.before, removal, held, options));
+        site::Xml after = prediction.after;
+        held.release(after);
+        return replace_configuration(env, before, after);
+    });
 }
 
 /// A cluster also settles when it has given up on a VM.
@@ -166,6 +210,16 @@ Status check_vms_started(const Prediction& prediction, const site::ClusterState&
         }
     }
     return {};
+}
+
+/// A cluster also settles when a guest has stayed where it was.
+Status wait_for_predicted_migrations(Environment& env, const Prediction& prediction,
+                                     const Deadline& deadline) {
+    const auto vms = site::migrating_vms(prediction.movements);
+    const auto is_predicted = [&](const site::ResourceState& resource) {
+        return std::ranges::count(vms, resource.id, &site::Movement::resource) > 0;
+    };
+    return vms.empty() ? Status() : wait_for_held_vms(env, deadline.left(env.clock), is_predicted);
 }
 
 Status wait_for_cib_change(Environment& env, const Prediction& prediction, Milliseconds timeout) {
@@ -258,7 +312,10 @@ Plan plan_change(Environment& env, Prediction prediction, const ChangeOptions& o
                     .effect = Effect::none,
                     .run =
                         [&env, shared, timeout = *options.wait] {
-                            return wait_for_cib_change(env, *shared, timeout);
+                            const Deadline deadline = env.deadline(timeout);
+                            return wait_for_cib_change(env, *shared, timeout).and_then([&] {
+                                return wait_for_predicted_migrations(env, *shared, deadline);
+                            });
                         },
                     .quiet = true});
     }

@@ -1,5 +1,6 @@
 #include "lib/operations/power/evacuation.hpp"
 
+#include "lib/operations/vms/interrupted_guests.hpp"
 #include "lib/operations/vms/resource.hpp"
 
 #include <twinsite/base/text.hpp>
@@ -70,6 +71,25 @@ void wait_for_election(Environment& env) {
     });
 }
 
+/// First shuts down the guests that EDIT interrupts.
+Status edit_with_restarts(Environment& env, bool allow_restarts,
+                          const std::function<Status(site::Xml&)>& edit) {
+    std::vector<std::string> interrupted;
+    if (allow_restarts && env.cluster.acts()) {
+        TRY(wait_for_migrations(env));
+        const site::Xml before = TRY(env.cluster.read());
+        site::Xml after = before;
+        TRY(edit(after));
+        interrupted = moved_resources(TRY(predict_change(env, before, after)).interruptions);
+    }
+    return with_guests_shut_down(env, interrupted, [&](const HeldGuests& held) {
+        return edit_between_migrations(env, [&](site::Xml& cib) {
+            held.release(cib);
+            return edit(cib);
+        });
+    });
+}
+
 } // namespace
 
 Status edit_between_migrations(Environment& env, const std::function<Status(site::Xml&)>& edit) {
@@ -122,7 +142,7 @@ Result<Names> preview_evacuation(Environment& env, const site::Topology& topolog
 
 Status evacuate(Environment& env, const site::Topology& topology, const Names& nodes,
                 const std::string& owner, bool allow_restarts) {
-    return edit_between_migrations(env, [&](site::Xml& cib) -> Status {
+    return edit_with_restarts(env, allow_restarts, [&](site::Xml& cib) -> Status {
         const Live live{cib, TRY(env.cluster.state_in(cib))};
         TRY(preview_evacuation(env, topology, live, nodes, allow_restarts));
         cib = TRY(evacuated_cib(live.cib, topology, nodes, owner));
@@ -131,7 +151,7 @@ Status evacuate(Environment& env, const site::Topology& topology, const Names& n
 }
 
 Status end_evacuation(Environment& env, const Names& nodes, const Names& owners) {
-    return edit_between_migrations(env, [&](site::Xml& cib) -> Status {
+    return edit_with_restarts(env, env.options.allow_restarts, [&](site::Xml& cib) -> Status {
         site::Xml after = cib;
         for (const std::string& node : nodes) {
             if (is_among(owners, site::power_attribute(cib, node, site::drained_by_attribute))) {

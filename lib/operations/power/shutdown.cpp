@@ -100,16 +100,14 @@ struct Shutdown {
     }
 
     [[nodiscard]] Status stop_guests(const Names& vms) const {
-        if (request.force) { // the resource agent asks the guest before it destroys it
-            Names resources;
-            std::ranges::transform(vms, std::back_inserter(resources), site::vm_id);
-            return stop(resources);
+        if (!request.force) { // a battery may not outlast a migration, which yields to a stop
+            TRY(wait_for_migrations(env));
         }
-        TRY(wait_for_migrations(env));
         const auto hold = [](site::Xml& cib, const std::string& vm) {
             site::hold_stopped(cib, {site::vm_id(vm)});
         };
-        const Status done = shut_down_guests(env, topology, vms, {.keep_stopped = hold});
+        const Status done = shut_down_guests(
+            env, topology, vms, {.power_off_at_timeout = request.force, .keep_stopped = hold});
         if (done) {
             return {};
         }

@@ -1,9 +1,13 @@
-// Pacemaker's stop powers off a guest that ignores the shutdown request. Here the request is sent
-// while the resource is in maintenance mode, and Pacemaker stops only the guests that complied.
+// Pacemaker recovers nothing while a stop action waits for a guest, and then powers the guest off.
+// Here the request is sent while the resource is in maintenance mode, and Pacemaker's stop follows.
+#include "lib/operations/vms/guest_requests.hpp"
+#include "lib/operations/vms/interrupted_guests.hpp"
 #include "lib/operations/vms/lease.hpp"
+#include "lib/operations/vms/peer_guard.hpp"
 #include "lib/operations/vms/resource.hpp"
 
 #include <twinsite/base/text.hpp>
+#include <twinsite/base/vm_conventions.hpp>
 #include <twinsite/operations/disks/guests.hpp>
 #include <twinsite/operations/vm_control.hpp>
 #include <twinsite/site/ids.hpp>
@@ -17,19 +21,8 @@ namespace twinsite::operations {
 
 namespace {
 
-constexpr Milliseconds guest_poll_interval{500};
-constexpr Milliseconds guest_request_timeout{30'000};
-/// libvirt blocks until the guest agent has completed the shutdown, so the agent is tried second,
-/// and its answer is not awaited.
-constexpr Milliseconds guest_agent_delay{10'000};
-constexpr Milliseconds guest_agent_timeout{5000};
-
-struct RunningGuest {
-    std::string vm;
-    std::string host;
-    std::string domain;
-    std::string error{}; ///< why the request was not delivered, or its state is unknown
-};
+/// For an action that began just before the maintenance mode to appear in the CIB.
+constexpr Milliseconds pending_action_delay{3000};
 
 /// Nodes with resources. A node that a resource has left keeps the monitor in its history.
 using RecordedMonitors = std::set<std::pair<std::string_view, std::string_view>>;
@@ -44,33 +37,47 @@ void collect_monitored(const site::Xml& element, std::string_view node, Recorded
     }
 }
 
+/// A parameter with which the agent's stop does more than ask and wait, or "".
+std::string own_stop_method(const site::Xml& primitive) {
+    for (const char* name : {"snapshot", "save_config_on_stop", "sync_config_on_stop", "force_stop",
+                             "shutdown_mode"}) {
+        const std::string value = configured_value(primitive, "instance_attributes", name);
+        if (!value.empty() && parse_boolean(value).value_or(true)) {
+            return name;
+        }
+    }
+    return {};
+}
+
 class GuestShutdownRun {
 public:
-    GuestShutdownRun(Environment& env, const GuestShutdown& how, bool xen)
+    GuestShutdownRun(Environment& env, const GuestShutdown& how, bool xen, Live live)
         : env_(env)
         , how_(how)
-        , xen_(xen) {}
+        , xen_(xen)
+        , before_(std::move(live)) {}
 
-    Status add(const site::Vm& vm, const site::ClusterState& state) {
-        const site::ResourceState* resource = state.resource(site::vm_id(vm.name));
+    Status add(const site::Vm& vm) {
+        const site::ResourceState* resource = before_.state.resource(site::vm_id(vm.name));
         if (resource == nullptr) {
             return {};
         }
-        const std::chrono::seconds own(vm.shutdown_timeout > 0 ? vm.shutdown_timeout
-                                                               : vm.stop_timeout);
-        timeout_ = how_.timeout.value_or(std::max<Milliseconds>(timeout_, own));
+        const Milliseconds timeout = how_.timeout.value_or(
+            std::chrono::seconds(vm.shutdown_timeout > 0 ? vm.shutdown_timeout : vm.stop_timeout));
+        timeout_ = std::max(timeout_, timeout);
         const std::string host = env_.cluster.acts() ? steady_node(*resource) : "";
         if (!host.empty()) {
-            const auto domain = configured_domain(env_, vm, host);
+            const auto domain = domain_to_ask(vm, host);
             if (domain) {
-                running_.push_back({vm.name, host, domain->child("name")->text});
+                running_.push_back({vm.name, host, *domain, timeout});
                 return {};
             }
-            if (!how_.force) {
+            if (!must_stop()) {
                 return fail(domain.error());
             }
+            warn_of_slow_stop(vm.name, domain.error().message);
         } else if (is_in_transition(*resource) && !resource->failed && !resource->disabled &&
-                   !how_.force) {
+                   !must_stop()) {
             return fail(ErrorKind::conflict,
                         vm.name + " is starting, stopping or migrating: try again afterwards, or "
                                   "add --force");
@@ -82,6 +89,7 @@ public:
     Status run() {
         TRY(running_.empty() ? hand_over("") : shut_down());
         TRY(env_.cluster.acts() && !stopping_.empty() ? wait_for_pacemaker() : Status());
+        TRY(undo_monitor_reactions());
         if (running_.empty()) {
             return {};
         }
@@ -101,124 +109,115 @@ public:
     }
 
 private:
+    /// Then the resource agent gets every guest that cannot be shut down from here.
+    [[nodiscard]] bool must_stop() const { return how_.force || how_.power_off_at_timeout; }
+
+    void warn_of_slow_stop(const std::string& vm, const std::string& cause) const {
+        if (how_.power_off_at_timeout) {
+            env_.reporter.warning(slow_stop_warning(vm, cause));
+        }
+    }
+
+    Result<std::string> domain_to_ask(const site::Vm& vm, const std::string& host) {
+        if (how_.power_off_at_timeout) {
+            const site::Xml* primitive = TRY(vm_primitive(before_.cib, site::vm_id(vm.name)));
+            if (const std::string parameter = own_stop_method(*primitive); !parameter.empty()) {
+                return fail(ErrorKind::conflict, "it has the parameter " + parameter);
+            }
+        }
+        return TRY(configured_domain(env_, vm, host)).child("name")->text;
+    }
+
     Status shut_down() {
-        GuardedLease held = TRY(begin_lease(env_, timeout_ + 2 * guest_request_timeout));
+        auto held = begin_lease(env_, timeout_ + 2 * guest_request_timeout);
+        if (!held && how_.power_off_at_timeout) {
+            for (RunningGuest& guest : running_) {
+                guest.error = held.error().message;
+            }
+            leave_rest_to_agent();
+            return hand_over("");
+        }
+        if (!held) {
+            return fail(held.error());
+        }
+        PeerGuard peer(env_, before_.state, held->lease);
         const auto suspend = [&](site::Xml& cib) -> Status {
             for (const RunningGuest& guest : running_) {
-                held.lease.set_meta(*TRY(vm_primitive(cib, site::vm_id(guest.vm))), "maintenance",
-                                    "true");
+                held->lease.set_meta(*TRY(vm_primitive(cib, site::vm_id(guest.vm))), "maintenance",
+                                     "true");
             }
             return {};
         };
         TRY(edit_cib(env_, suspend));
-        TRY(wait_for_maintenance());
-        if (how_.force) { // if this fails, the resource agent has further means
-            send({"destroy"}, guest_request_timeout, env_.deadline(guest_request_timeout));
-            retire([](const RunningGuest& /*guest*/) { return true; });
-        } else {
-            request_and_wait();
-        }
-        TRY(hand_over(held.lease.token));
-        return held.guard.commit();
+        TRY(wait_for_maintenance(peer));
+        end_guests(peer);
+        TRY(hand_over(held->lease.token));
+        peer.dismiss();
+        return held->guard.commit();
     }
 
-    /// A monitor that outlasts this wait may record the shutdown as a failure.
-    Status wait_for_maintenance() {
-        std::string moved;
+    /// Pacemaker cancels the monitors only after its current transition, which a migration can hold
+    /// for many minutes.
+    Status wait_for_maintenance(PeerGuard& peer) {
+        std::set<std::string> moved;
+        const Deadline settled = env_.deadline(pending_action_delay);
         const auto is_quiet = [&](const Live& live) {
-            RecordedMonitors monitored;
-            collect_monitored(live.cib, "", monitored);
-            bool quiet = true;
+            peer.keep_alive();
+            RecordedMonitors recorded;
+            collect_monitored(live.cib, "", recorded);
+            monitored_.clear();
             for (const RunningGuest& guest : running_) {
                 const std::string id = site::vm_id(guest.vm);
                 const site::ResourceState* now = live.state.resource(id);
-                moved = now == nullptr || steady_node(*now) != guest.host ? guest.vm : moved;
-                quiet = quiet && !monitored.contains({guest.host, id});
+                if (now == nullptr || steady_node(*now) != guest.host) {
+                    moved.insert(guest.vm);
+                } else if (recorded.contains({guest.host, id})) {
+                    monitored_.emplace(guest.vm, guest.host);
+                }
             }
-            return quiet || !moved.empty();
+            const bool held = std::ranges::any_of(live.state.resources, [](const auto& each) {
+                return each.second.pending == "Migrating";
+            });
+            return monitored_.empty() || (!moved.empty() && !must_stop()) ||
+                   (held && settled.passed(env_.clock));
         };
         static_cast<void>(wait_for_vms(env_, {}, guest_request_timeout, is_quiet));
-        return moved.empty() || how_.force
+        if (how_.power_off_at_timeout) {
+            retire([&](const RunningGuest& guest) { return moved.contains(guest.vm); });
+        }
+        return moved.empty() || must_stop()
                    ? Status()
                    : fail(ErrorKind::conflict,
-                          moved + " has just failed or begun to move: try again");
+                          *moved.begin() + " has just failed or begun to move: try again");
     }
 
-    void request_and_wait() {
-        const auto none_left = [this] {
-            poll_hosts();
-            return std::ranges::none_of(running_,
-                                        [](const auto& guest) { return guest.error.empty(); });
-        };
-        auto errors = send({"shutdown", "--mode", xen_ ? "paravirt" : "acpi"},
-                           guest_request_timeout, env_.deadline(guest_request_timeout));
-        const Deadline deadline = env_.deadline(timeout_);
-        poll_until(env_.clock, env_.deadline(std::min(guest_agent_delay, timeout_ / 2)),
-                   guest_poll_interval, none_left);
-        const auto again =
-            send({"shutdown", "--mode", xen_ ? "acpi" : "agent"}, guest_agent_timeout, deadline);
-        for (RunningGuest& guest : running_) {
-            guest.error = again.contains(guest.vm) ? errors[guest.vm] : "";
-        }
-        poll_until(env_.clock, deadline, guest_poll_interval, none_left);
-        for (RunningGuest& guest : running_) {
-            guest.error = guest.error.empty() ? host_errors_[guest.host] : guest.error;
-        }
-    }
-
-    static std::string error_of(const std::string& host, const Result<deploy::Answer>& answer) {
-        if (answer && answer->output.ok()) {
-            return {};
-        }
-        return host + ": " + (answer ? answer->output.error_text() : answer.error().message);
-    }
-
-    /// Runs virsh for each guest, on all hosts in parallel. Returns the errors by VM.
-    std::map<std::string, std::string> send(const std::vector<std::string>& words,
-                                            Milliseconds timeout, const Deadline& deadline) {
-        std::map<std::string, std::string> errors;
-        for (auto left = running_; !left.empty() && !deadline.passed(env_.clock);) {
-            std::map<std::string, deploy::Errand> requests;
-            std::map<std::string, std::string> vm_on;
-            std::erase_if(left, [&](const RunningGuest& guest) {
-                if (!vm_on.emplace(guest.host, guest.vm).second) {
-                    return false;
-                }
-                deploy::Program program{{"virsh", "--domain", guest.domain}, {}, timeout};
-                program.argv.insert(program.argv.begin() + 1, words.begin(), words.end());
-                requests[guest.host].run = std::move(program);
-                return true;
-            });
-            for (const auto& [host, answer] :
-                 env_.remote.ask_each(requests, timeout + guest_request_timeout)) {
-                if (std::string error = error_of(host, answer); !error.empty()) {
-                    errors[vm_on[host]] = std::move(error);
-                }
+    void end_guests(PeerGuard& peer) {
+        if (!how_.power_off_at_timeout) {
+            for (RunningGuest& guest : running_) {
+                guest.timeout = timeout_;
             }
         }
-        return errors;
+        GuestRequests requests(env_, xen_, running_, [&] { peer.keep_alive(); });
+        std::vector<RunningGuest> left;
+        if (how_.force) { // if this fails, the resource agent has further means
+            requests.power_off();
+        } else {
+            left = requests.shut_down(how_.power_off_at_timeout);
+        }
+        retire([&](const RunningGuest& guest) {
+            return std::ranges::count(left, guest.vm, &RunningGuest::vm) == 0;
+        });
+        running_ = std::move(left);
+        if (must_stop()) {
+            leave_rest_to_agent();
+        }
     }
 
-    void poll_hosts() {
-        std::map<std::string, deploy::Errand> requests;
+    void leave_rest_to_agent() {
         for (const RunningGuest& guest : running_) {
-            requests[guest.host].run = {.argv = {"virsh", "list", "--name"}, .input = {}};
+            warn_of_slow_stop(guest.vm, guest.error);
         }
-        for (const auto& each : env_.remote.ask_each(requests, guest_request_timeout)) {
-            const std::string& host = each.first;
-            host_errors_[host] = error_of(host, each.second);
-            if (host_errors_[host].empty()) {
-                const auto active = lines(each.second->output.out);
-                retire([&](const RunningGuest& guest) {
-                    return guest.host == host &&
-                           std::ranges::count(active, guest.domain, trim) == 0;
-                });
-            } else if (const auto live = read_cluster(env_);
-                       live && !is_node_online(live->state, host)) {
-                // Pacemaker confirms these stops by fencing the host.
-                retire([&](const RunningGuest& guest) { return guest.host == host; });
-            }
-        }
+        retire([](const RunningGuest& /*guest*/) { return true; });
     }
 
     void retire(const std::function<bool(const RunningGuest&)>& is_down) {
@@ -228,6 +227,38 @@ private:
             }
         }
         std::erase_if(running_, is_down);
+    }
+
+    /// A monitor that kept running has recorded a failure, and has applied the VM's restart policy.
+    /// A cleanup before the stop would make Pacemaker skip the stop.
+    Status undo_monitor_reactions() {
+        std::erase_if(monitored_,
+                      [&](const auto& each) { return std::ranges::count(down_, each.first) == 0; });
+        if (monitored_.empty()) {
+            return {};
+        }
+        const auto restore = [&](site::Xml& cib) -> Status {
+            for (const auto& each : monitored_) {
+                const std::string id = site::vm_id(each.first);
+                site::Xml& primitive = *TRY(vm_primitive(cib, id));
+                set_vm_meta(primitive, vm_attribute::active, "");
+                if (how_.keep_stopped && !before_.state.resource(id)->disabled &&
+                    configured_value(primitive, "meta_attributes", "target-role") == "Stopped") {
+                    set_vm_meta(primitive, "target-role", "Started");
+                }
+            }
+            return {};
+        };
+        TRY(edit_cib(env_, restore));
+        for (const auto& [vm, host] : monitored_) {
+            const Status done = run_cluster_tool(
+                env_, {"crm_resource", "--cleanup", "--resource", site::vm_id(vm), "--node", host});
+            if (!done) {
+                env_.reporter.warning(fmt::format(
+                    "the shutdown of {} may be shown as a failure: {}", vm, done.error().message));
+            }
+        }
+        return {};
     }
 
     /// In one change, so that Pacemaker never recovers a guest that has shut down.
@@ -252,9 +283,11 @@ private:
                 return !live.state.resource(id)->running.empty();
             });
         };
-        const Live end = TRY(
-            wait_for_vms(env_, stopping_, env_.options.wait.value_or(std::chrono::minutes(10)),
-                         [&](const Live& live) { return first_active(live) == stopping_.end(); }));
+        const Milliseconds timeout = env_.options.wait.value_or(std::chrono::minutes(10)) +
+                                     (how_.power_off_at_timeout ? timeout_ : Milliseconds(0));
+        const Live end = TRY(wait_for_vms(env_, stopping_, timeout, [&](const Live& live) {
+            return first_active(live) == stopping_.end();
+        }));
         const auto active = first_active(end);
         return active == stopping_.end()
                    ? Status()
@@ -266,11 +299,13 @@ private:
     Environment& env_;
     const GuestShutdown& how_;
     bool xen_;
-    Milliseconds timeout_{0};
+    Live before_;
+    Milliseconds timeout_{0}; ///< the longest
     std::vector<RunningGuest> running_;
     std::vector<std::string> down_;     ///< VMs for Pacemaker to stop
     std::vector<std::string> stopping_; ///< their resource IDs, once it has been told
-    std::map<std::string, std::string> host_errors_;
+    /// With their hosts: the VMs whose monitors have not been cancelled.
+    std::map<std::string, std::string> monitored_;
 };
 
 } // namespace
@@ -278,11 +313,12 @@ private:
 Status shut_down_guests(Environment& env, const site::Topology& topology,
                         const std::vector<std::string>& vms, const GuestShutdown& how) {
     env.step_had_no_effect = true;
-    const auto state = TRY(quick_state(env));
-    GuestShutdownRun shutdown(env, how, topology.xen());
+    auto cib = TRY(env.cluster.read());
+    auto state = TRY(quick_state(env, cib));
+    GuestShutdownRun shutdown(env, how, topology.xen(), {std::move(cib), std::move(state)});
     for (const std::string& name : vms) {
         const site::Vm* vm = TRY(find_vm(topology, name));
-        TRY(shutdown.add(*vm, state));
+        TRY(shutdown.add(*vm));
     }
     env.step_had_no_effect = false;
     return shutdown.run();

@@ -1,4 +1,5 @@
 // `vm start`, `vm stop` and `vm restart`.
+#include "lib/operations/vms/interrupted_guests.hpp"
 #include "lib/operations/vms/lease.hpp"
 #include "lib/operations/vms/resource.hpp"
 
@@ -6,6 +7,7 @@
 #include <twinsite/operations/disks/guests.hpp>
 #include <twinsite/operations/vm_control.hpp>
 #include <twinsite/site/assessment.hpp>
+#include <twinsite/site/change.hpp>
 #include <twinsite/site/marks.hpp>
 
 #include <fmt/format.h>
@@ -55,10 +57,11 @@ Status set_vm_role(site::Xml& cib, const std::string& resource, const std::strin
     return {};
 }
 
-Status check_vm_can_start(Environment& env, const ControlledVm& subject) {
+/// Returns the resources that the start interrupts.
+Result<std::vector<std::string>> check_vm_can_start(Environment& env, const ControlledVm& subject) {
     const std::string& id = subject.resource.id;
     if (site::mark_of(subject.live.cib, subject.vm.name).contains(vm_attribute::start_refused)) {
-        return check_unmarked(subject.live.cib, subject.vm.name);
+        TRY(check_unmarked(subject.live.cib, subject.vm.name));
     }
     Live after = subject.live;
     TRY(set_vm_role(after.cib, id, "Started"));
@@ -76,7 +79,12 @@ Status check_vm_can_start(Environment& env, const ControlledVm& subject) {
         env.reporter.result("node", start->to);
         env.reporter.note(fmt::format("{} would start on {}.", subject.vm.name, start->to));
     }
-    return check_side_effects(env, subject, after.cib, movements);
+    TRY(check_side_effects(env, subject, after.cib, movements));
+    if (!env.options.allow_restarts) {
+        return std::vector<std::string>();
+    }
+    const auto anyway = TRY(env.cluster.simulate(subject.live.cib));
+    return moved_resources(site::interruptions(movements, anyway, subject.live.cib, after.cib));
 }
 
 /// Also ends the lease TOKEN.
@@ -169,11 +177,18 @@ Result<Plan> plan(Environment& env, const StartVmRequest& request) {
         env.reporter.note(fmt::format("{} is already running on {}.", request.name, host));
         return Plan();
     }
-    TRY(resource.running.empty() ? check_vm_can_start(env, *subject) : Status());
-    return Plan{{{.name = "start " + request.name, .run = [&env, subject]() -> Status {
-                      TRY(enable_vm(env, subject->resource, ""));
-                      return wait_for_vm_start(env, *subject);
-                  }}}};
+    std::vector<std::string> displaced;
+    if (resource.running.empty()) {
+        displaced = TRY(check_vm_can_start(env, *subject));
+    }
+    const auto start = [&env, subject, displaced]() -> Status {
+        const auto enable = [&](const HeldGuests& held) {
+            return enable_vm(env, subject->resource, held.token);
+        };
+        TRY(with_guests_shut_down(env, displaced, enable));
+        return wait_for_vm_start(env, *subject);
+    };
+    return Plan{{{.name = "start " + request.name, .run = start}}};
 }
 
 Result<Plan> plan(Environment& env, const StopVmRequest& request) {

@@ -184,6 +184,29 @@ class Commands(unittest.TestCase):
         self.assertIn("colocation add Promoted mirror_red-clone with portals_red-clone", twinsite("render", "--format", "pcs"))
 
 
+class GuestShutdown(unittest.TestCase):
+    """A command keeps rot in maintenance mode until its guest has shut down."""
+
+    def setUp(self) -> None:
+        start()
+        run("crm_resource", "-r", "vm_rot", "--meta", "-p", "maintenance", "-v", "true")
+        transition()
+
+    def test_its_lun_moves(self) -> None:
+        set_attribute("rz1-a", "fail-count-portals_red#start_0", "INFINITY")
+        self.assertEqual(transition(), LUN_MOVES - {"Migrate vm_rot"} | {"Stop portals_red"})
+
+    def test_its_lun_fails_over(self) -> None:
+        self.assertLessEqual({"Promote mirror_red", "Move target_red", "Move vm_rosa"},
+                             transition("--node-fail=rz1-a", "--node-fail=rz1-b"))
+
+    def test_a_failed_monitor_leads_only_to_the_stop(self) -> None:
+        self.assertEqual(transition("--op-inject=vm_rot_monitor_10000@rz1-a=7"), set())
+        run("crm_resource", "-r", "vm_rot", "--meta", "-p", "target-role", "-v", "Stopped")
+        run("crm_resource", "-r", "vm_rot", "--meta", "-d", "maintenance")
+        self.assertEqual(transition(), {"Stop vm_rot"})
+
+
 class Datastore(unittest.TestCase):
     def setUp(self) -> None:
         topology = example(failback="manual")

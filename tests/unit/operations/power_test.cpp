@@ -287,6 +287,7 @@ TEST(PowerOperations, a_guest_that_ignores_the_request_keeps_running_with_its_lu
                     ::testing::UnorderedElementsAre("vm_rot", "vm_blau", "vm_cyan"));
         EXPECT_EQ(force ? model.run(ShutdownRequest{.force = true}) : "", "");
         EXPECT_EQ(model.powered_off().empty(), !force);
+        EXPECT_EQ(std::ranges::count(model.nodes.log, "rz1-b$ virsh destroy --domain rosa"), force);
         EXPECT_EQ(model.run(StartupRequest{}), "");
         EXPECT_EQ(site::to_text(model.cluster.cib), before);
         EXPECT_TRUE(unfinished_operations(model.env).value().empty());
