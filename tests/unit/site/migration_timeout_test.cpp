@@ -77,7 +77,7 @@ TEST(MigrationTimeout, that_is_too_short_for_the_memory_is_a_finding) {
     topology.migration.timeout = 1310;
     const auto findings = about_timeouts(topology);
     ASSERT_EQ(findings.size(), 1U);
-    EXPECT_EQ(findings[0].message, "a migration of rot is canceled after 1310 s, but copying its "
+    EXPECT_EQ(findings[0].problem, "a migration of rot is canceled after 1310 s, but copying its "
                                    "262144 MiB of memory once can take 1311 s");
     topology.vms.front().migration_timeout = 1311;
     EXPECT_TRUE(about_timeouts(topology).empty());
