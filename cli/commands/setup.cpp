@@ -194,8 +194,10 @@ void add_certificate_commands(Command& root) {
         root.command("certificate", "List or renew the TLS certificates for live migration");
     parent.command("list", "Show each node's certificates and when they expire").action =
         list_certificates;
-    parent.command("renew", "Reissue the certificates that twinsite manages")
-        .runs<operations::RenewCertificatesRequest>();
+    Command& renew = parent.command("renew", "Reissue the certificates that twinsite manages");
+    auto& request = renew.runs<operations::RenewCertificatesRequest>();
+    renew.options.push_back({"--scheduled", &request.scheduled,
+                             "Only those that are due, on this node and on the remote nodes"});
 }
 
 } // namespace twinsite::cli

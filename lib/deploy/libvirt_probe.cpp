@@ -3,6 +3,7 @@
 
 #include <twinsite/base/file.hpp>
 #include <twinsite/base/text.hpp>
+#include <twinsite/deploy/local_certificates.hpp>
 
 #include <grp.h>
 
@@ -102,6 +103,11 @@ private:
 
 } // namespace
 
+std::vector<TlsCredentials> read_tls_credentials(const std::filesystem::path& root) {
+    const LibvirtFiles files(root);
+    return {files.of_daemon(files.text(libvirtd_config)), files.of_qemu()};
+}
+
 LibvirtReport probe_libvirt(process::CommandRunner& runner, const Clock& clock,
                             const std::filesystem::path& root) {
     const auto output_of = [&](std::vector<std::string> argv) {
@@ -117,7 +123,7 @@ LibvirtReport probe_libvirt(process::CommandRunner& runner, const Clock& clock,
                                 : "/sys/class/dmi/id/product_uuid";
     const std::string socket = output_of(
         {"systemctl", "show", "--property=ActiveState,UnitFileState", libvirt_tls_socket});
-    return {.credentials = {files.of_daemon(config), files.of_qemu()},
+    return {.credentials = read_tls_credentials(root),
             .host_name = std::string(trim(output_of({"hostname", "--fqdn"}))),
             .host_uuid = to_lower(trim(uuid.empty() ? files.text(uuid_file) : uuid)),
             .host_uuid_configured = !uuid.empty(),

@@ -3,6 +3,7 @@
 
 #include <twinsite/base/text.hpp>
 #include <twinsite/base/vm_conventions.hpp>
+#include <twinsite/deploy/local_certificates.hpp>
 #include <twinsite/deploy/migration.hpp>
 #include <twinsite/deploy/node_files.hpp>
 
@@ -90,6 +91,15 @@ Result<std::vector<NodeFile>> issue_files(const TlsCredentials& credentials,
         }
     }
     return files;
+}
+
+bool is_renewable(const TlsCredentials& credentials, const Authorities& authorities) {
+    const auto authority = authorities.find(credentials.service);
+    const auto is_ours = [](const TlsFile* file) { return !file->foreign && !file->pem.empty(); };
+    return authority != authorities.end() && x509::is_authority(authority->second) &&
+           std::ranges::all_of(tls_files(credentials), is_ours) &&
+           credentials.authority.pem.find(x509::public_part(authority->second)) !=
+               std::string::npos;
 }
 
 /// The first node, by name, that has the host UUID of NODE.
@@ -229,6 +239,52 @@ Result<std::vector<Step>> migration_steps(const site::Topology& topology, const 
         add_daemon_steps(name, report.libvirt, change, steps);
     }
     return steps;
+}
+
+Result<std::vector<Step>> renewal_steps(const site::Topology& topology, const Reports& reports,
+                                        const Authorities& authorities, bool reload,
+                                        std::int64_t now) {
+    std::vector<Step> steps;
+    for (const auto& [name, report] : reports) {
+        const CertificateOrder order{
+            certified_names(topology, *topology.node(name), report.libvirt), Renewal::when_due,
+            now};
+        DaemonChange change;
+        for (const TlsCredentials& credentials : report.libvirt.credentials) {
+            if (!uses_tls(topology, credentials.service) ||
+                !is_renewable(credentials, authorities)) {
+                continue;
+            }
+            const std::int64_t expires = first_expiry(credentials).expires;
+            const bool due =
+                std::min(expires, identity_expiry(credentials.client)) < now + renewal_period_s;
+            if (due) {
+                steps.push_back(
+                    {name,
+                     fmt::format("renew the certificates of {}", credentials.service),
+                     {},
+                     TRY(issue_files(credentials, authorities.at(credentials.service), order))});
+            }
+            if (credentials.service == "libvirt") {
+                // An expired certificate has kept the daemon from starting.
+                change = {.listens = expires <= now, .new_certificates = due || reload};
+            }
+        }
+        add_daemon_steps(name, report.libvirt, change, steps);
+    }
+    return steps;
+}
+
+CertificateExpiry first_expiry(const TlsCredentials& credentials) {
+    const bool managed = std::ranges::none_of(tls_files(credentials), &TlsFile::foreign);
+    std::vector<CertificateExpiry> all{
+        {credentials.server.certificate.path, managed, identity_expiry(credentials.server)},
+        {credentials.authority.path, managed, authority_expiry(credentials.authority)}};
+    if (credentials.service == "libvirt") { // QEMU can be configured not to ask for one
+        all.push_back(
+            {credentials.client.certificate.path, managed, identity_expiry(credentials.client)});
+    }
+    return std::ranges::min(all, {}, &CertificateExpiry::expires);
 }
 
 std::vector<CertificateStatus> list_certificates(const site::Topology& topology,

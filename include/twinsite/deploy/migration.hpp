@@ -34,6 +34,13 @@ Result<std::vector<Step>> migration_steps(const site::Topology& topology, const 
                                           const Authorities& authorities, Renewal renewal,
                                           std::int64_t now);
 
+/// Reissues the certificates that are due, for unattended use: only where all files of a service
+/// are twinsite's, its keys exist, and it trusts that authority. RELOAD: also without new
+/// certificates.
+Result<std::vector<Step>> renewal_steps(const site::Topology& topology, const Reports& reports,
+                                        const Authorities& authorities, bool reload,
+                                        std::int64_t now);
+
 struct CertificateStatus {
     std::string node;
     std::string path;

@@ -34,8 +34,11 @@ Status distribute_topology(Environment& env);
 /// Checks nothing unless this host is a node and uses the default file.
 Status check_configuration_current(Environment& env, const site::Topology& topology);
 
-struct RenewCertificatesRequest {};
+struct RenewCertificatesRequest {
+    bool scheduled = false; ///< only those that are due, on this node and the remote nodes
+};
 Result<Plan> plan(Environment& env, const RenewCertificatesRequest& request);
+Result<Locks> locks(Environment& env, const RenewCertificatesRequest& request);
 
 struct AddNodesRequest {
     std::vector<std::string> nodes; ///< as site::new_nodes() takes them

@@ -1,6 +1,7 @@
 // The certificates for live migration: `certificate renew`, and their part of `deploy`.
 #include "lib/operations/provision/stages.hpp"
 
+#include <twinsite/base/file.hpp>
 #include <twinsite/base/text.hpp>
 #include <twinsite/operations/certificates.hpp>
 #include <twinsite/operations/witness_setup.hpp>
@@ -8,6 +9,44 @@
 #include <algorithm>
 
 namespace twinsite::operations {
+
+namespace {
+
+/// Every member has the authorities and renews its own certificates, so no member needs another.
+/// Remote nodes have none, and depend on a member that can log in to them.
+Result<Plan> plan_scheduled_renewal(Environment& env, site::Topology topology) {
+    std::erase_if(topology.nodes,
+                  [&](const site::Node& node) { return node.name != env.node && !node.remote; });
+    deploy::Authorities authorities;
+    for (const char* service : {"libvirt", "qemu"}) {
+        const auto stored = read_private_file(env.path(deploy::authority_file(service)));
+        if (stored) {
+            authorities[service] = *stored;
+        } else if (stored.error().kind != ErrorKind::not_found) {
+            return fail(stored.error());
+        }
+    }
+    Plan result{.summary = "No certificate is due for renewal."};
+    if (authorities.empty() || topology.node(env.node) == nullptr) {
+        return result;
+    }
+    Machines machines(env, topology);
+    machines.look(Machines::Scope::files);
+    for (const auto& [node, why] : machines.silent()) {
+        if (node == env.node) {
+            return fail(ErrorKind::unreachable, node + ": " + why);
+        }
+        env.reporter.warning("The certificates of " + node + " were not checked: " + why);
+    }
+    const auto steps =
+        TRY(deploy::renewal_steps(topology, machines.reports(), authorities, env.checkpoint.resumed,
+                                  env.unix_time_ms() / 1000));
+    add_commands(result, env, steps);
+    result.summary = steps.empty() ? result.summary : "The certificates were renewed.";
+    return result;
+}
+
+} // namespace
 
 Status probe_certificates(Machines& machines) {
     machines.look(Machines::Scope::files);
@@ -58,8 +97,11 @@ Result<std::vector<deploy::Step>> plan_migration_setup(const Machines& machines,
     return steps;
 }
 
-Result<Plan> plan(Environment& env, const RenewCertificatesRequest& /*request*/) {
+Result<Plan> plan(Environment& env, const RenewCertificatesRequest& request) {
     const site::Topology topology = TRY(load_topology(env));
+    if (request.scheduled) {
+        return plan_scheduled_renewal(env, topology);
+    }
     Machines machines(env, topology);
     if (const auto probed = probe_certificates(machines); !probed) {
         return fail(probed.error().in("nothing was renewed"));
@@ -80,6 +122,11 @@ Result<Plan> plan(Environment& env, const RenewCertificatesRequest& /*request*/)
             "twinsite manages no certificates in this cluster: see \"twinsite certificate list\"");
     }
     return result;
+}
+
+/// All nodes' timers fire at once. Keys are kept, so any two renewals leave valid files.
+Result<Locks> locks(Environment& /*env*/, const RenewCertificatesRequest& request) {
+    return request.scheduled ? Locks{Locks::Mode::none, {"certificates"}, true} : Locks{};
 }
 
 } // namespace twinsite::operations

@@ -124,6 +124,29 @@ TEST_F(TwoNewHosts, a_guest_migrates_over_tls_before_and_after_a_renewal) {
     EXPECT_THAT(output, HasSubstr("on a: running"));
 }
 
+TEST_F(TwoNewHosts, each_host_renews_its_own_certificate_when_it_is_due) {
+    const std::string output = run(R"sh(
+        init
+        twinsite certificate renew --yes
+        twinsite sync --yes
+        on_b twinsite certificate renew --scheduled --yes
+        pki=/etc/pki/libvirt ca=/etc/twinsite/pki/libvirt-ca.pem
+        on_b openssl req -new -key $pki/private/serverkey.pem -subj /CN=b -out /tmp/due.csr
+        on_b openssl x509 -req -in /tmp/due.csr -CA $ca -CAkey $ca -set_serial 7 -days 30 -out /tmp/due.pem
+        on_b sh -c "{ head -n 1 $pki/clientcert.pem; cat /tmp/due.pem; } >$pki/servercert.pem"
+        on_b virt-admin server-update-tls libvirtd
+        lasts() { openssl s_client -connect b:16514 </dev/null 2>/dev/null | openssl x509 -noout -checkend 31536000; }
+        lasts || echo "before: due"
+        own=$(cat $pki/servercert.pem)
+        on_b twinsite certificate renew --scheduled --yes
+        lasts
+        test "$own" = "$(cat $pki/servercert.pem)"
+        virsh --connect qemu://b/system version
+    )sh");
+    EXPECT_THAT(output, HasSubstr("before: due"));
+    EXPECT_THAT(output, HasSubstr("b: renew the certificates of libvirt"));
+}
+
 TEST_F(TwoNewHosts, the_administrators_certificates_stay_and_their_expiry_is_reported) {
     const std::string output = run(R"sh(
         init

@@ -90,6 +90,32 @@ TEST_F(HostSetup, certificates_are_issued_once_and_again_only_where_needed) {
     EXPECT_EQ(install().size(), 16U);
 }
 
+TEST_F(HostSetup, unattended_renewal_replaces_only_its_own_certificates_that_are_due) {
+    topology.migration = {};
+    install();
+    const auto renewed = [&](std::int64_t days_left) {
+        probe();
+        std::vector<std::string> paths;
+        const std::int64_t then = now + (5 * 365 - days_left) * day;
+        const auto steps = renewal_steps(topology, reports, authorities, false, then).value();
+        for (const Step& step : steps) {
+            for (const NodeFile& file : step.files) {
+                paths.push_back(step.node + " " + file.path);
+            }
+        }
+        return paths;
+    };
+    EXPECT_THAT(renewed(91), IsEmpty());
+    const std::string server = "/etc/pki/libvirt/servercert.pem";
+    put("rz1-b", server, read_file(on("rz1-b", server)).value().substr(managed_marker.size()));
+    std::filesystem::remove(on("rz2-a", "/etc/pki/libvirt/private/serverkey.pem"));
+    reports.erase("rz2-b");
+    EXPECT_THAT(renewed(89),
+                ElementsAre("rz1-a " + server, "rz1-a /etc/pki/libvirt/clientcert.pem"));
+    authorities["libvirt"] = choose_authority(topology, {}, "libvirt", {}, now).value();
+    EXPECT_THAT(renewed(89), IsEmpty());
+}
+
 TEST_F(HostSetup, expiry_is_a_warning_then_an_error_until_the_renewal) {
     topology.migration = {};
     install();
