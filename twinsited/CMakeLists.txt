@@ -3,10 +3,11 @@ pkg_check_modules(microhttpd REQUIRED IMPORTED_TARGET libmicrohttpd)
 pkg_check_modules(libqb REQUIRED IMPORTED_TARGET libqb)
 twinsite_library(
   daemon_service
-  SOURCES event_loop.cpp health.cpp health_watch.cpp instance_host.cpp instance_survey.cpp instance_watch.cpp instances.cpp
+  SOURCES event_loop.cpp health.cpp health_watch.cpp host_facts.cpp host_faults.cpp host_needs.cpp host_readiness.cpp
+          instance_host.cpp instance_survey.cpp instance_watch.cpp instances.cpp
           kernel_events.cpp mailbox.cpp manual_moves.cpp metrics.cpp metrics_server.cpp options.cpp sensors.cpp smart.cpp
-          start_retry.cpp watch.cpp watchlist.cpp
-  LINK twinsite_alerts twinsite_attrd twinsite_config twinsite_daemon twinsite_executor twinsite_grant twinsite_guard
+          readiness_watch.cpp start_retry.cpp watch.cpp watchlist.cpp
+  LINK twinsite_alerts twinsite_attrd twinsite_config twinsite_daemon twinsite_deploy twinsite_executor twinsite_grant twinsite_guard
        twinsite_hypervisor twinsite_log twinsite_multipath twinsite_network twinsite_process twinsite_xml
   PRIVATE PkgConfig::libqb PkgConfig::microhttpd nlohmann_json::nlohmann_json)
 twinsite_program(twinsited OUTPUT twinsited DESTINATION ${CMAKE_INSTALL_SBINDIR} SOURCES main.cpp LINK twinsite_daemon_service)

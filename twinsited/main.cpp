@@ -2,6 +2,7 @@
 #include "twinsited/instance_watch.hpp"
 #include "twinsited/manual_moves.hpp"
 #include "twinsited/options.hpp"
+#include "twinsited/readiness_watch.hpp"
 #include "twinsited/sensors.hpp"
 #include "twinsited/start_retry.hpp"
 #include "twinsited/watch.hpp"
@@ -77,9 +78,10 @@ public:
         : endpoint_(options.metrics)
         , mailbox_(std::move(mailbox))
         , health_(options.health, clock_)
+        , readiness_(options.health.topology, clock_)
         , server_(MetricsPage(metrics_, options.health))
         , watch_({loop_, mailbox_, kernel_log_, *executor_, runner_, metrics_, clock_,
-                  [this] { return instances_.text() + health_.text(); },
+                  [this] { return readiness_.text() + instances_.text() + health_.text(); },
                   [this](const Message& message) {
                       moves_.take(message);
                       retries_.take(message);
@@ -94,6 +96,9 @@ public:
         log::notice("monitoring the resources of this host");
         Status ended = loop_.run([this] { return turn(); });
         moves_.withdraw(runner_);
+        if (!process::program_was_replaced()) { // its successor starts at once
+            readiness_.withdraw(runner_);
+        }
         return ended;
     }
 
@@ -112,6 +117,10 @@ private:
         health_.turn(kernel_log_.read().machine_checks());
         metrics_.set_health(health_.shown());
         instances_.turn([this] { return watch_.monitored_guests(); });
+        if (readiness_.turn(
+                [this](const std::string& uri) { return watch_.libvirt_answers(uri); })) {
+            moves_.review();
+        }
         moves_.turn();
         retries_.turn();
         serve_metrics();
@@ -153,6 +162,7 @@ private:
     process::SystemCommandRunner runner_;
     Metrics metrics_;
     HealthWatch health_;
+    ReadinessWatch readiness_;
     InstanceWatch instances_{*executor_, metrics_, clock_};
     ManualMoveWatch moves_{clock_};
     StartRetryWatch retries_;

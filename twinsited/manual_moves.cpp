@@ -1,6 +1,7 @@
 #include "twinsited/manual_moves.hpp"
 
 #include <twinsite/attrd/node_attribute.hpp>
+#include <twinsite/base/readiness.hpp>
 #include <twinsite/base/text.hpp>
 #include <twinsite/base/tool_commands.hpp>
 #include <twinsite/log/log.hpp>
@@ -27,7 +28,7 @@ struct VmLocations {
     std::map<std::string, std::string> host_of{};
     std::map<std::string, std::string> site_of{};
     MoveAttributes attributes{}; ///< those of this host that are maintained here
-    bool online = false;
+    bool online = false;         ///< and neither drained, unready nor settling
     bool in_flux = false;
 };
 
@@ -60,7 +61,9 @@ Result<VmLocations> parse_vm_locations(std::string_view text, const std::string&
             const std::string name = pair.attribute("name");
             if (name == site::site_attribute) {
                 seen.site_of[host] = pair.attribute("value");
-            } else if (host == node && name == site::drained_attribute) {
+            } else if (host == node && (name == site::drained_attribute ||
+                                        (name == readiness::attribute &&
+                                         pair.attribute("value") != readiness::ready))) {
                 seen.online = false;
             } else if (host == node && (name == site::settled_attribute ||
                                         name.starts_with(site::moved_attribute("")))) {
@@ -213,6 +216,11 @@ void ManualMoveWatch::take(const Message& message) {
         departure_ = true;
         turn();
     }
+}
+
+void ManualMoveWatch::review() {
+    activity_ = true;
+    due_ = {};
 }
 
 void ManualMoveWatch::turn() {

@@ -38,6 +38,8 @@ public:
         : clock_(clock) {}
 
     void take(const Message& message);
+    /// The host's readiness has changed.
+    void review();
     /// Takes the result of a finished round, and starts one that is due.
     void turn();
     /// Before the daemon exits: otherwise VMs would not return after the next drain.

@@ -144,6 +144,13 @@ MonitoredGuests Watch::monitored_guests() const {
     return guests;
 }
 
+bool Watch::libvirt_answers(const std::string& uri) {
+    subscribe_to_libvirt(uri);
+    const auto libvirt = libvirts_.find(uri);
+    // One beyond the limit is not watched, and must not make the host unready.
+    return libvirt == libvirts_.end() || libvirt->second.answers(adapters_.clock.now());
+}
+
 // Events.
 
 void Watch::subscribe(const Message& monitor) {

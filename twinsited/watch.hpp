@@ -46,6 +46,8 @@ public:
     void tidy_up();
     [[nodiscard]] bool is_busy() const { return list_.is_busy(); }
     [[nodiscard]] MonitoredGuests monitored_guests() const;
+    /// Whether it has answered within the last seconds. The first call only connects.
+    bool libvirt_answers(const std::string& uri);
 
 private:
     bool read_messages();

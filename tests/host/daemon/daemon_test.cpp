@@ -73,6 +73,61 @@ TEST_F(NodeDaemon, tells_once_of_a_guest_that_dies_and_of_an_address_that_vanish
     EXPECT_THAT(shown, HasSubstr("notice_seconds_count{agent=\"vm\"} 2"));
 }
 
+TEST_F(NodeDaemon, publishes_the_readiness_of_its_host) {
+    play(R"sh(
+        value() { cibadmin --query --xpath "//nvpair[@name='twinsite-$1']"; }
+        is() { value readiness | grep "value=.$1"; }
+        stop_twinsited() { kill -$1 $(pidof twinsited); await 15 '! pidof twinsited'; }
+        ip link add br7 type bridge
+        ip link add eth0 type veth peer eth1; ip link set eth0 up; ip link set eth1 up
+        ip address add 192.0.2.1/24 dev eth0
+        sed 's/"failback": "automatic"/&, "failback_delay": 5/' /source/examples/two-sites.json >/tmp/topology.json
+        describe_guest a
+        sed -i "s|</devices>|<interface type='bridge'><source bridge='br7'/></interface>&|" /etc/twinsite/vm/a.xml
+        crm_attribute --node in-root --name standby --update on
+        { primitive vm_a vm 1h config=/etc/twinsite/vm/a.xml; primitive address_red vip 1h ip=192.0.2.7; } | add_resources
+
+        start_twinsited --topology /tmp/topology.json
+        await 5 is settling
+        await 5 'twinsited status | grep "settling, [1-5] s left"'
+        await 15 is ready
+
+        changes() { grep -c 'Setting twinsite-readiness' /var/log/pacemaker/pacemaker.log; }
+        before=$(changes)
+        stop_twinsited TERM; start_twinsited --topology /tmp/topology.json
+        libvirtd=$(cat /run/libvirtd.pid)
+        kill -STOP $libvirtd; sleep 8; kill -CONT $libvirtd
+        sleep 3
+        test $(changes) = $before
+
+        attrd_updater --name twinsite-settled --update x
+        ip link delete br7
+        await 8 is unready
+        value readiness-reason | grep 'bridge br7, which vm_a needs'
+        if value settled; then false; fi
+        stop_twinsited KILL; is unready
+        start_twinsited; await 10 'twinsited status | grep br7'
+        stop_twinsited TERM; await 5 is settling
+
+        ip link add br7 type bridge
+        start_twinsited; await 10 is ready
+        ip link set eth1 down
+        await 15 'value readiness-reason | grep "eth0 has no carrier"'
+        ip link set eth1 up
+        await 10 is ready
+        await 5 '! value readiness-reason'
+
+        crm_resource --resource vm_a --meta --set-parameter allow-migrate --parameter-value true
+        await 15 'value readiness-reason | grep servercert.pem'
+        await 5 'twinsited status | grep "port 16514 is closed"'
+
+        kill $(pidof pacemakerd); await 60 '! pidof pacemakerd'
+        setpriv --bounding-set -sys_boot pacemakerd >/dev/null 2>&1 &
+        disown
+        await 60 'crmadmin --status in-root | grep S_IDLE'
+        await 3 is unready)sh");
+}
+
 TEST_F(NodeDaemon, alerts_for_a_stray_instance_and_a_test_but_not_for_a_planned_stop) {
     EXPECT_EQ(play(R"sh(
         exec 3>&1 >&2

@@ -29,7 +29,8 @@ protected:
             } else if (words[0] == "crm_mon") {
                 output.out = "<r><summary><current_dc present='true'/></summary><nodes><node "
                              "name='a' online='true'/></nodes><resources>" +
-                             resource + "</resources></r>";
+                             resource + "</resources><node_attributes><node name='a'>" +
+                             attributes + "</node></node_attributes></r>";
             } else {
                 calls += join(words, " ");
             }
@@ -42,6 +43,7 @@ protected:
 
     const std::string move = "<rsc_location id='cli-prefer-vm_x' rsc='vm_x'/>";
     const std::string away = "<resource id='vm_x'><node name='b'/></resource>";
+    std::string attributes;
     testing::FakeClock clock;
     testing::FakeHost host{clock};
     ManualMoves moves{.node = "a"};
@@ -60,6 +62,13 @@ TEST_F(ManualMoveRounds, follow_a_change_of_the_node_name) {
     moves.node = "node1";
     EXPECT_EQ(updates(MoveRound::routine, "", ""), "");
     EXPECT_THAT(updates(MoveRound::routine, "", ""), HasSubstr("twinsite-settled"));
+}
+
+TEST_F(ManualMoveRounds, mark_only_a_ready_host_as_settled) {
+    attributes = "<attribute name='twinsite-readiness' value='settling'/>";
+    EXPECT_EQ(updates(MoveRound::full, "", ""), "");
+    attributes = "<attribute name='twinsite-readiness' value='ready'/>";
+    EXPECT_THAT(updates(MoveRound::full, "", ""), HasSubstr("twinsite-settled"));
 }
 
 TEST_F(ManualMoveRounds, forget_a_request_that_moved_nothing) {
