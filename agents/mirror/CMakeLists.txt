@@ -1,5 +1,5 @@
 twinsite_library(mirror_agent SOURCES arbitration.cpp attributes.cpp caretaker.cpp cleanup.cpp
-                                      description.cpp failover_window.cpp fence_review.cpp files.cpp inspection.cpp
+                                      description.cpp failback_delay.cpp failover_window.cpp fence_review.cpp files.cpp inspection.cpp
                                       link_history.cpp link_watcher.cpp mirror_agent.cpp
                                       promotion_ban.cpp settings.cpp split_watch.cpp verify_plan.cpp
                  LINK twinsite_arbiter twinsite_mirror twinsite_ocf twinsite_log twinsite_quorum)

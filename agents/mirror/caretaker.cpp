@@ -174,10 +174,11 @@ LocalCaretaker::LocalCaretaker(std::string resource, Folders folders, LocalRepli
     , runner_(runner)
     , clock_(clock)
     , now_(std::move(now))
-    , plan_(plan)
+    , plan_(std::move(plan))
     , split_watch_(resource_, folders_, runner, clock)
     , facts_(resource_, folders_.run, runner, clock)
-    , arbitration_(resource_, folders_, clock) {}
+    , arbitration_(resource_, folders_, clock)
+    , failback_(resource_, folders_, plan_.failback, runner) {}
 
 void LocalCaretaker::remember(const std::function<void(Memory&)>& change,
                               const Deadline& deadline) {
@@ -462,11 +463,23 @@ Status LocalCaretaker::prepare_promotion(const Observation& seen, bool forced,
     return forced ? Status() : fence_outdated_peers(seen, resource_, folders_, runner_, deadline);
 }
 
+void LocalCaretaker::delay_failback(const Observation& seen, bool started,
+                                    const Deadline& deadline) {
+    if (const Status done = failback_.update(seen, started, read_link(folders_, resource_).mark,
+                                             now_(), deadline.within(clock_, 2 * timeout));
+        !done) {
+        log::warning("{}: cannot update the failback delay: {}", resource_, done.error().message);
+    }
+}
+
 void LocalCaretaker::withdraw(const Deadline& deadline) {
     static_cast<void>(arbitration_.report_role(Role::secondary));
     split_watch_.withdraw(deadline);
     for (const char* fact : {"behind", "pool", "verified", "version"}) {
         facts_.withdraw(fact, deadline);
+    }
+    if (const Status gone = failback_.withdraw(deadline.within(clock_, timeout)); !gone) {
+        log::info("{}", gone.error().message);
     }
 }
 

@@ -4,6 +4,7 @@
 
 #include "agents/mirror/arbitration.hpp"
 #include "agents/mirror/attributes.hpp"
+#include "agents/mirror/failback_delay.hpp"
 #include "agents/mirror/files.hpp"
 #include "agents/mirror/split_watch.hpp"
 #include "agents/mirror/verify_plan.hpp"
@@ -54,6 +55,9 @@ public:
     }
     /// look_after() found that the peer's node has left; see in_failover_window().
     [[nodiscard]] virtual bool is_failing_over() const { return false; }
+    /// Before the score is published; see FailbackDelay. STARTED: the replica has just started.
+    virtual void delay_failback(const Observation& /*seen*/, bool /*started*/,
+                                const Deadline& /*deadline*/) {}
     /// What a copy with several peers has to see to before the kernel is told to promote it.
     /// FORCED: by an operator's word.
     virtual Status prepare_promotion(const Observation& /*seen*/, bool /*forced*/,
@@ -79,6 +83,7 @@ struct CarePlan {
     unsigned pool_warn = 80;           ///< percent
     unsigned pool_alarm = 95;          ///< percent
     std::uint64_t most_behind_kib = 0; ///< protocol A: how far the peer may be behind; 0: any
+    FailbackPolicy failback{};
 };
 
 /// unsent_kib() without what a verify found: which copy is right there, nobody knows.
@@ -124,6 +129,7 @@ public:
     bool awaits_fencing(const Observation& seen, const Deadline& deadline) override;
     [[nodiscard]] bool awaits_membership(const Observation& seen) const override;
     [[nodiscard]] bool is_failing_over() const override { return failing_over_; }
+    void delay_failback(const Observation& seen, bool started, const Deadline& deadline) override;
     Status prepare_promotion(const Observation& seen, bool forced,
                              const Deadline& deadline) override;
     void withdraw(const Deadline& deadline) override;
@@ -170,6 +176,7 @@ private:
     SplitWatch split_watch_;
     ShownFacts facts_;
     Arbitration arbitration_;
+    FailbackDelay failback_;
     bool undecided_ = false;
     bool failing_over_ = false;
     Trouble trouble_ = Trouble::other; ///< the worst that look_after() found last

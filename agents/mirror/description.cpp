@@ -51,6 +51,17 @@ const ocf::Description& description() {
                  .default_value = "5",
                  .reloadable = true,
                  .high = 3600},
+                {.name = "failback_delay",
+                 .type = ocf::Type::integer,
+                 .shortdesc = "Failback delay (seconds)",
+                 .longdesc = "A replica that returns while its peer is promoted has the node "
+                             "attribute mirror-failback-RESOURCE until it has been in sync for "
+                             "this long and its host is ready. A location rule for the promoted "
+                             "role can test that attribute; the promotion score is not affected. "
+                             "0 disables the delay.",
+                 .default_value = "0",
+                 .reloadable = true,
+                 .high = 86400},
                 {.name = "verify_days",
                  .type = ocf::Type::integer,
                  .shortdesc = "Online verification interval (days)",

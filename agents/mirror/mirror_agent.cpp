@@ -126,6 +126,7 @@ void MirrorAgent::publish_now() {
         return;
     }
     if (seen->configured) {
+        adapters_.caretaker.delay_failback(*seen, false, deadline_);
         publish(judge(*seen));
     }
 }
@@ -173,6 +174,7 @@ Outcome MirrorAgent::monitor(bool recurring, bool recorded) {
     // First the look, which may find a split brain: the score has to know of it.
     std::vector<std::string> warnings = adapters_.caretaker.look_after(*seen, plain, deadline_);
     const Assessment now = judge(*seen);
+    adapters_.caretaker.delay_failback(*seen, false, deadline_);
     // Without a promotable replica, Pacemaker would stop the LUN's VMs instead of failing over.
     const bool held = now.score <= never && plain.score > never;
     if (recurring && !held && adapters_.caretaker.is_failing_over()) {
@@ -279,6 +281,7 @@ Outcome MirrorAgent::start() {
         }
     }
     const Assessment now = judge(*after);
+    adapters_.caretaker.delay_failback(*after, true, deadline_);
     publish(now);
     if (now.state == State::unknown) {
         return Outcome::of(ExitCode::error, now.reason);

@@ -23,6 +23,7 @@ Result<Settings> Settings::from(const ocf::Request& request) {
     settings.care.pool_alarm = static_cast<unsigned>(request.values.integer("pool_alarm"));
     settings.care.most_behind_kib =
         static_cast<std::uint64_t>(request.values.integer("max_behind")) * 1024;
+    settings.care.failback = {request.values.integer("failback_delay"), request.node()};
     settings.care.verify.every_days = static_cast<int>(request.values.integer("verify_days"));
     const auto window = parse_window(request.values.text("verify_window"));
     if (window) {

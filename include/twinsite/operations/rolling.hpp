@@ -28,7 +28,8 @@ struct Visit {
 Plan plan_rolling(Environment& env, const site::Topology& topology, std::vector<Visit> visits,
                   Milliseconds timeout);
 
-/// Until all nodes, replicas and VMs are available.
-Status wait_for_redundancy(Environment& env, const site::Topology& topology, Milliseconds timeout);
+/// Until all nodes, replicas and VMs are available, and no node but LEAVING is unready.
+Status wait_for_redundancy(Environment& env, const site::Topology& topology, Milliseconds timeout,
+                           const std::string& leaving = {});
 
 } // namespace twinsite::operations

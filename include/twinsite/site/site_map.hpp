@@ -37,6 +37,8 @@ struct CopyEntry {
     CopyState state = CopyState::unknown;
     bool running = false;
     std::optional<std::int64_t> pool_percent{}; ///< how full the thin pool below it is
+    std::string failback_wait{};                ///< the value of failback::attribute()
+    std::string readiness{};                    ///< of its node; "" if that reports none
 };
 
 enum class PathState { active, standby, down, unknown };

@@ -1,3 +1,5 @@
+#include "lib/operations/cluster/failback.hpp"
+
 #include <twinsite/config/topology_file.hpp>
 #include <twinsite/operations/cluster_requests.hpp>
 #include <twinsite/operations/kept_hosts.hpp>
@@ -155,6 +157,7 @@ Result<Plan> plan(Environment& env, const MoveRequest& request) {
         result.add({.name = "copy the topology to the other nodes",
                     .run = [&env] { return distribute_homes(env); }});
     }
+    result.append(TRY(plan_immediate_failback(env, moved, change.luns)));
     if (env.options.wait) {
         result.add({.name = "wait for Pacemaker",
                     .effect = Effect::none,

@@ -1,3 +1,4 @@
+#include "lib/operations/cluster/failback.hpp"
 #include "lib/operations/core/records.hpp"
 
 #include <twinsite/base/text.hpp>
@@ -29,6 +30,18 @@ std::string visited_key(const std::string& node) {
     return completed_prefix + node;
 }
 
+/// A node that is only settling can take VMs, and a waiting failback costs no redundancy.
+std::string missing_redundancy(const site::Topology& topology, const site::ClusterState& state,
+                               const std::string& leaving) {
+    std::string missing = site::missing_in(site::map_sites(topology, state));
+    for (const site::NodeState& node : state.nodes) {
+        if (missing.empty() && node.name != leaving && topology.node(node.name) != nullptr) {
+            missing = unready_message(node);
+        }
+    }
+    return missing;
+}
+
 /// The steps of one visit.
 struct NodeVisit {
     Environment& env;
@@ -53,7 +66,7 @@ struct NodeVisit {
                 return {};
             }
         }
-        return wait_for_redundancy(env, *topology, timeout);
+        return wait_for_redundancy(env, *topology, timeout, node);
     }
 
     [[nodiscard]] Status set_service(Service service) const {
@@ -162,7 +175,8 @@ std::vector<Step> steps_while_drained(const NodeVisit& on, Visit visit) {
 
 } // namespace
 
-Status wait_for_redundancy(Environment& env, const site::Topology& topology, Milliseconds timeout) {
+Status wait_for_redundancy(Environment& env, const site::Topology& topology, Milliseconds timeout,
+                           const std::string& leaving) {
     const auto deadline = env.deadline(timeout);
     for (std::string reported;; env.clock.pause(rolling_poll_interval)) {
         const auto live = read_cluster(env).and_then([&](Live now) -> Result<Live> {
@@ -179,7 +193,7 @@ Status wait_for_redundancy(Environment& env, const site::Topology& topology, Mil
             }
         }
         const std::string missing =
-            live ? site::missing_in(site::map_sites(topology, live->state)) : live.error().message;
+            live ? missing_redundancy(topology, live->state, leaving) : live.error().message;
         if (missing.empty()) {
             return {};
         }

@@ -1,5 +1,6 @@
 #include "lib/site/importing/locations.hpp"
 
+#include <twinsite/base/failback.hpp>
 #include <twinsite/base/text.hpp>
 
 #include <fmt/format.h>
@@ -84,6 +85,9 @@ private:
     bool compare(const Xml& expression, std::size_t nth) {
         const std::string_view attribute = expression.get("attribute");
         const std::string_view operation = expression.get("operation");
+        if (attribute.starts_with(failback::attribute_prefix)) {
+            return operation == "not_defined"; // only set for a while after a failure
+        }
         if (!work_.known_attributes.contains(
                 attribute)) { // it is set while the cluster runs, as pingd is
             verdict_.why_not =

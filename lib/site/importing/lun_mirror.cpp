@@ -119,6 +119,7 @@ private:
     void agent_parameters() {
         ParameterReader parameters(item_);
         describe(parameters, MirrorOf{lun_});
+        parameters.value({}, work_.topology.policy.failback_delay, {.cib = "failback_delay"});
         static_cast<void>(item_.take("drbdconf")); // where DRBD's files are, not what they say
         const auto promotable = item_.meta.find("promotable");
         const bool plain =

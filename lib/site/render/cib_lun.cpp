@@ -2,6 +2,7 @@
 #include "lib/site/render/cib_datastore.hpp"
 #include "lib/site/render/cib_parts.hpp"
 
+#include <twinsite/base/failback.hpp>
 #include <twinsite/base/text.hpp>
 #include <twinsite/site/ids.hpp>
 
@@ -15,12 +16,36 @@ namespace {
 
 constexpr const char* iscsi_port = "3260";
 
-Xml mirror_clone(const Lun& lun) {
+/// 0 for a LUN that never fails back by itself.
+std::int64_t failback_delay_of(const Policy& policy, const Lun& lun) {
+    return policy.failback == Failback::manual || lun.converged() ? 0 : policy.failback_delay;
+}
+
+/// Between two equal replicas, Pacemaker leaves the promoted role where it is.
+Xml unless_failback_waits(Xml preference, const Policy& policy, const Lun& lun) {
+    if (failback_delay_of(policy, lun) == 0) {
+        return preference;
+    }
+    Xml& rule = preference.children.front();
+    if (!rule.has("boolean-op")) {
+        rule.attributes.emplace(std::prev(rule.attributes.end()), "boolean-op", "and");
+    }
+    rule.children.insert(std::next(rule.children.begin()),
+                         {"expression",
+                          {{"id", fmt::format("{}-expr-1", rule.get("id"))},
+                           {"attribute", failback::attribute(lun.name)},
+                           {"operation", "not_defined"}},
+                          {}});
+    return preference;
+}
+
+Xml mirror_clone(const Lun& lun, std::int64_t failback_delay) {
     const std::string id = mirror_id(lun.name);
     Xml mirror = primitive(id, "ocf", "twinsite", "mirror");
     add_pairs(
         mirror, "instance_attributes", fmt::format("{}-instance_attributes", id),
         {{"drbd_resource", lun.name},
+         {"failback_delay", failback_delay == 0 ? "" : std::to_string(failback_delay)},
          {"verify_days", lun.mirror.verify_days == 0 ? "" : std::to_string(lun.mirror.verify_days)},
          {"verify_window", lun.mirror.verify_window},
          {"max_behind",
@@ -244,7 +269,8 @@ std::string custom_grant_port(const Lun& lun) {
 
 void add_lun(const Topology& topology, const Lun& lun, const Scores& scores, Section& resources,
              Section& constraints) {
-    resources.add(mirror_clone(lun));
+    const Policy& policy = topology.policy;
+    resources.add(mirror_clone(lun, failback_delay_of(policy, lun)));
     constraints.add(replicas_only(lun));
     if (!lun.mirror.tiebreaker.empty()) {
         constraints.add(tiebreaker_unpromoted(lun));
@@ -254,12 +280,14 @@ void add_lun(const Topology& topology, const Lun& lun, const Scores& scores, Sec
     }
     resources.add(lun.is_datastore() ? datastore_group(topology, lun, scores)
                                      : lun_group(lun, scores));
-    constraints.add(at_home({mirror_clone_id(lun.name), "Promoted", lun.home, scores.lun_home}));
-    if (topology.policy.failback == Failback::window) {
+    constraints.add(unless_failback_waits(
+        at_home({mirror_clone_id(lun.name), "Promoted", lun.home, scores.lun_home}), policy, lun));
+    if (policy.failback == Failback::window) {
         // Weighs more than the stickiness that keeps a LUN where it is.
-        constraints.add(
+        constraints.add(unless_failback_waits(
             home_in_window({mirror_clone_id(lun.name), "Promoted", lun.home, scores.home_in_window},
-                           topology.policy.window));
+                           policy.window),
+            policy, lun));
     }
     const std::string group = lun_group_id(lun.name);
     const std::string clone = mirror_clone_id(lun.name);

@@ -1,12 +1,15 @@
 #include "lib/site/model/ours.hpp"
 
 #include <twinsite/base/copy_scores.hpp>
+#include <twinsite/base/failback.hpp>
+#include <twinsite/base/readiness.hpp>
 #include <twinsite/base/text.hpp>
 #include <twinsite/site/datastore.hpp>
 #include <twinsite/site/ids.hpp>
 #include <twinsite/site/paths.hpp>
 #include <twinsite/site/site_map.hpp>
 
+#include <fmt/chrono.h>
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -22,6 +25,26 @@ std::string send_home(const Policy& policy) {
         "To fail back all resources, set \"failback\": \"automatic\", run \"twinsite apply --yes "
         "--wait 600\", then restore {} and run \"twinsite apply --yes\".",
         policy.failback == Failback::window ? "the window" : "\"manual\"");
+}
+
+/// Why the failback to COPY waits, and until when.
+std::string delayed_failback(const Policy& policy, const LunEntry& lun, const CopyEntry& copy) {
+    const auto end = parse_integer(copy.failback_wait, 0, INT64_C(1) << 33);
+    std::string until;
+    if (copy.readiness == readiness::unready || copy.failback_wait == failback::host_unready) {
+        until = fmt::format("{} is ready, and then for {} s", copy.node, policy.failback_delay);
+    } else if (!end) {
+        until = fmt::format("its copy on {} has been up to date for {} s", copy.node,
+                            policy.failback_delay);
+    } else {
+        until = fmt::format("{:%H:%M:%S}{}", fmt::localtime(static_cast<std::time_t>(*end)),
+                            copy.readiness == readiness::settling
+                                ? fmt::format(", and until {} has settled", copy.node)
+                                : "");
+    }
+    return fmt::format("The failback waits until {} (\"failback_delay\"). To skip the wait, run "
+                       "\"twinsite move lun {} --to {} --yes\".",
+                       until, lun.lun->name, lun.lun->home);
 }
 
 const LunEntry* lun_away(const SiteMap& map, const Vm& vm) {
@@ -189,6 +212,12 @@ std::optional<std::int64_t> shown(std::string_view fact, const Lun& lun, const N
     return value ? std::optional(*value) : std::nullopt;
 }
 
+std::string online_attribute(const NodeState* node, const std::string& name) {
+    return node != nullptr && node->online && node->attributes.contains(name)
+               ? node->attributes.at(name)
+               : "";
+}
+
 bool runs_on(const ResourceState* mirror, std::string_view node) {
     return mirror != nullptr &&
            std::any_of(mirror->running.begin(), mirror->running.end(),
@@ -232,10 +261,13 @@ LunEntry lun_entry(const Lun& lun, const ClusterState& state, const Where& where
     entry.place = where.place(entry.promoted_on, lun.home);
     for (const Replica& replica : lun.replicas()) {
         const NodeState* node = state.node(replica.node);
-        entry.copies.push_back({.node = replica.node,
-                                .state = copy_state(lun, node),
-                                .running = runs_on(mirror, replica.node),
-                                .pool_percent = shown("pool", lun, node)});
+        entry.copies.push_back(
+            {.node = replica.node,
+             .state = copy_state(lun, node),
+             .running = runs_on(mirror, replica.node),
+             .pool_percent = shown("pool", lun, node),
+             .failback_wait = online_attribute(node, failback::attribute(lun.name)),
+             .readiness = online_attribute(node, readiness::attribute)});
         entry.verified = std::max(entry.verified, shown("verified", lun, node));
     }
     if (const std::string& node = lun.mirror.tiebreaker; !node.empty()) {
@@ -356,6 +388,12 @@ std::string missing_in(const SiteMap& map) {
 
 std::string how_it_returns(const Topology& topology, const LunEntry& lun) {
     const Policy& policy = topology.policy;
+    for (const CopyEntry& copy : lun.copies) {
+        if (policy.failback == Failback::automatic && !lun.promoted_on.empty() &&
+            !copy.failback_wait.empty() && topology.node(copy.node)->site == lun.lun->home) {
+            return delayed_failback(policy, lun, copy);
+        }
+    }
     // Where it is promoted nowhere nothing holds it, and a converged one is promoted on both sides.
     if (policy.failback == Failback::automatic || lun.promoted_on.empty() || lun.lun->converged()) {
         return "It fails back automatically when its home copy is up to date; see the mirror's "
@@ -363,8 +401,11 @@ std::string how_it_returns(const Topology& topology, const LunEntry& lun) {
     }
     if (policy.failback == Failback::window) {
         return fmt::format("It returns in the failback window {}, when its home copy is up to "
-                           "date; see the mirror's state.",
-                           policy.window);
+                           "date{}; see the mirror's state.",
+                           policy.window,
+                           policy.failback_delay == 0 ? ""
+                                                      : fmt::format(" and has been stable for {} s",
+                                                                    policy.failback_delay));
     }
     return fmt::format("\"failback\" is manual: it stays there. {}", send_home(policy));
 }

@@ -38,6 +38,8 @@ std::string lost_and_returned(const std::string& score, const std::string& lost 
 
 class FailbackTest : public RootedTest {
 protected:
+    std::string afterwards; ///< commands that change returned.xml
+
     /// What Pacemaker does after rz1-a has returned, as words; "at" is the time of day, UTC.
     std::multiset<std::string> after_return(const std::string& policy, const std::string& at,
                                             const std::string& score = "10000") {
@@ -57,7 +59,7 @@ protected:
     }
     std::multiset<std::string> after_return_of(const std::string& lost, const std::string& at,
                                                const std::string& score) {
-        const auto run = script_in_root(lost_and_returned(score, lost) +
+        const auto run = script_in_root(lost_and_returned(score, lost) + afterwards +
                                             "CIB_file=returned.xml crm_resource -W -r vm_rot >&2\n"
                                             "crm_simulate -x returned.xml -R -q true "
                                             "--output-as=xml -t '2026-11-24 " +
@@ -101,6 +103,26 @@ TEST_F(FailbackTest, automatic_returns_lun_and_vms_live) {
 
 TEST_F(FailbackTest, automatic_waits_while_the_returned_copy_is_behind) {
     expect_all_stay(after_return("\"failback\": \"automatic\"", "12:00:00", "-INFINITY"));
+}
+
+TEST_F(FailbackTest, a_waiting_replica_gets_its_lun_only_after_a_failure_or_a_drain) {
+    const std::string automatic = R"("failback": "automatic", "failback_delay": 120)";
+    const std::string window = R"("failback": { "window": "11:00-13:00" }, "failback_delay": 120)";
+    expect_all_home(after_return(automatic, "12:00:00"));
+    expect_all_home(after_return(window, "12:00:00"));
+    const std::string waits =
+        "CIB_file=returned.xml crm_attribute -N rz1-a -n mirror-failback-red -l reboot -v 1\n";
+    afterwards = waits;
+    expect_all_stay(after_return(automatic, "12:00:00"));
+    expect_all_stay(after_return(window, "12:00:00"));
+    for (const char* event :
+         {"good returned.xml rz2-a red -INFINITY\n",
+          "step -x returned.xml -O returned.xml; CIB_file=returned.xml twinsite --topology "
+          "topology.json drain node rz2-a --keep-mirrors --yes >/dev/null\n"}) {
+        afterwards = waits + event;
+        EXPECT_TRUE(after_return(automatic, "12:00:00").contains("mirror_red: promote on rz1-a"))
+            << event;
+    }
 }
 
 TEST_F(FailbackTest, manual_stays_where_the_failure_put_it) {

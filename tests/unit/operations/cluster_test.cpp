@@ -8,6 +8,7 @@
 #include <twinsite/site/change.hpp>
 #include <twinsite/site/drain.hpp>
 #include <twinsite/site/ids.hpp>
+#include <twinsite/site/site_map.hpp>
 
 #include <gmock/gmock.h>
 
@@ -354,6 +355,62 @@ TEST(ClusterOperations, undrain_waits_for_the_resynchronization_and_the_failback
     model.env.options.wait = std::chrono::seconds(120);
     EXPECT_EQ(model.error_of(DrainRequest{"site", "rz1", true}), "");
     EXPECT_EQ(seconds, 20);
+}
+
+/// red is promoted in rz2, and its failback to rz1-a is waiting.
+void delay_failback_of_red(ClusterModel& model) {
+    std::string text = testing::example_text();
+    text.insert(text.find("\"failback\":"), "\"failback_delay\": 120, ");
+    ASSERT_TRUE(replace_file(model.env.topology_file, text));
+    ASSERT_EQ(model.error_of(ApplyRequest()), "");
+    model.cluster.running = true;
+    model.cluster.state.resources["mirror_red"].running = {{"rz1-a", false}, {"rz2-a", true}};
+    model.node("rz1-a").attributes["mirror-failback-red"] = "1800000000";
+}
+
+TEST(ClusterOperations, undrain_waits_out_the_failback_delay_and_reports_an_unready_node) {
+    ClusterModel model;
+    delay_failback_of_red(model);
+    auto& attributes = model.node("rz1-a").attributes;
+    int seconds = 0;
+    model.clock.on_pause = [&] {
+        if (++seconds == 120) {
+            attributes["twinsite-readiness"] = "unready";
+            attributes["twinsite-readiness-reason"] = "no bridge";
+        }
+    };
+    model.env.options.wait = std::chrono::seconds(5);
+    EXPECT_EQ(model.error_of(DrainRequest{"node", "rz1-a", true}), "");
+    EXPECT_EQ(seconds, 120);
+    EXPECT_THAT(model.reporter.text, HasSubstr("rz1-a is not ready: no bridge"));
+}
+
+TEST(ClusterOperations, move_ends_the_failback_delay_that_status_shows) {
+    ClusterModel model;
+    delay_failback_of_red(model);
+    const auto topology = load_topology(model.env).value();
+    const auto map = site::map_sites(topology, model.cluster.state);
+    const auto red = std::ranges::find(map.luns, topology.lun("red"), &site::LunEntry::lun);
+    EXPECT_THAT(site::how_it_returns(topology, *red),
+                ::testing::ContainsRegex("waits until [0-9:]{8} .* move lun red --to rz1"));
+    model.env.node = "laptop";
+    EXPECT_EQ(model.error_of(MoveRequest{"lun", "red", "rz1"}), "");
+    EXPECT_THAT(model.nodes.log,
+                ::testing::Contains(HasSubstr("--node=rz1-a --name=mirror-failback-red --delete")));
+}
+
+TEST(ClusterOperations, maintain_ignores_the_failback_delay_but_stops_for_an_unready_node) {
+    ClusterModel model;
+    delay_failback_of_red(model);
+    MaintainRequest request;
+    request.command = "upgrade";
+    request.nodes = {"rz1-a", "rz2-b"};
+    model.node("rz1-a").attributes["twinsite-readiness"] = "unready";
+    EXPECT_THAT(model.error_of(request), HasSubstr("rz1-a is not ready"));
+    EXPECT_EQ(model.facts, std::set<std::string>{"upgrade rz1-a"});
+    model.node("rz1-a").attributes["twinsite-readiness"] = "settling";
+    EXPECT_EQ(model.error_of(request), "");
+    EXPECT_TRUE(model.facts.contains("upgrade rz2-b"));
 }
 
 TEST(ClusterOperations, apply_ignores_the_empty_set_that_a_resource_restart_leaves) {
