@@ -8,6 +8,7 @@
 #include <twinsite/site/action_history.hpp>
 #include <twinsite/site/cib_values.hpp>
 #include <twinsite/site/drain.hpp>
+#include <twinsite/site/migration_hold.hpp>
 #include <twinsite/site/xml.hpp>
 
 #include <fmt/format.h>
@@ -255,6 +256,7 @@ Result<site::ClusterState> state_of(const Xml& cib, const Xml& answer) {
         }
     }
     site::add_action_history(state, cib);
+    site::see_held_vms(state, cib);
     return state;
 }
 

@@ -4,18 +4,14 @@
 
 #include <twinsite/deploy/session.hpp>
 #include <twinsite/operations/environment.hpp>
+#include <twinsite/site/lease.hpp>
 
 namespace twinsite::operations {
 
-struct Lease {
-    std::string token;
-    std::int64_t expiry = 0; ///< Unix time
-
-    /// Overrides a meta attribute of PARENT, which is a primitive or an operation.
-    void set_meta(site::Xml& parent, const std::string& name, const std::string& value) const;
-    /// As "crm_resource --move --lifetime" does.
-    void move(site::Xml& cib, const std::string& resource, const std::string& node) const;
-};
+using site::Lease;
+using site::lease_of;
+using site::move_constraint_id;
+using site::remove_leased;
 
 struct GuardedLease {
     Lease lease;
@@ -23,13 +19,5 @@ struct GuardedLease {
 };
 /// For work that takes at most DURATION.
 Result<GuardedLease> begin_lease(Environment& env, Milliseconds duration);
-
-/// Nothing if ENTRY, a constraint or a set of attributes, belongs to no lease.
-std::optional<Lease> lease_of(const site::Xml& entry);
-/// Removes the entries below PARENT whose lease satisfies ENDS.
-void remove_leased(site::Xml& parent, const std::function<bool(const Lease&)>& ends);
-void remove_leased(site::Xml& parent, const std::string& token);
-
-std::string move_constraint_id(const std::string& resource);
 
 } // namespace twinsite::operations
