@@ -5,6 +5,7 @@
 #include "lib/hypervisor/typed_parameters.hpp"
 
 #include <twinsite/hypervisor/libvirt.hpp>
+#include <twinsite/hypervisor/migration_tuning.hpp>
 
 #include <fmt/format.h>
 
@@ -21,6 +22,8 @@ constexpr Milliseconds departure_interval{5};
 constexpr Milliseconds question_timeout{2000};
 constexpr Milliseconds resume_timeout{5000};
 constexpr Milliseconds peer_timeout{30000}; // libvirt's own keepalive gives up after as long
+constexpr Milliseconds aborted_peer_timeout{2000};
+constexpr Milliseconds prompt_abort{500};
 
 void fill(TypedParameters& parameters, const MigrationRequest& request) {
     if (!request.migration_uri.empty()) {
@@ -28,7 +31,8 @@ void fill(TypedParameters& parameters, const MigrationRequest& request) {
     }
     if (request.bandwidth_mib > 0) {
         parameters.add(VIR_MIGRATE_PARAM_BANDWIDTH,
-                       static_cast<unsigned long long>(request.bandwidth_mib));
+                       static_cast<unsigned long long>(
+                           bandwidth_to_request(request.bandwidth_mib, request.connections)));
     }
     if (request.connections > 1) {
         parameters.add(VIR_MIGRATE_PARAM_PARALLEL_CONNECTIONS,
@@ -127,18 +131,33 @@ private:
     std::filesystem::file_time_type written_;
 };
 
-/// The result of the transfer, if it ends in time. Resumes the guest as soon as that is safe.
-std::optional<Status> await_transfer(BackgroundCall<void>& running, Departure& departure,
-                                     Arrival& arrival, Clock& clock, const Deadline& deadline) {
-    for (;;) {
-        auto ended = running.wait(clock, deadline.within(clock, departure_interval));
-        if (ended ? ended->has_value() : departure.just_committed()) {
-            arrival.resume();
+/// Runs the transfer, and resumes the guest as soon as that is safe. It does so on a thread of its
+/// own, so that the guest's pause never includes the caller's supervision.
+BackgroundCall<void> start_transfer(LibvirtConnection& connection, const DomainIdentity& identity,
+                                    const MigrationRequest& request) {
+    struct Watch {
+        Watch(const std::string& uri, const DomainIdentity& domain, const MigrationRequest& wanted)
+            : arrival(domain, wanted, clock)
+            , departure(uri, domain) {}
+        SystemClock clock;
+        Arrival arrival;
+        Departure departure;
+    };
+    auto watch = std::make_shared<Watch>(connection.uri(), identity, request);
+    auto running = connection.start<void>(
+        [identity, request](virConnectPtr open) { return transfer(open, identity, request); });
+    return BackgroundCall<void>([watch, running]() mutable {
+        for (;;) {
+            auto ended =
+                running.wait(watch->clock, Deadline::after(watch->clock, departure_interval));
+            if (ended ? ended->has_value() : watch->departure.just_committed()) {
+                watch->arrival.resume();
+            }
+            if (ended) {
+                return std::move(*ended);
+            }
         }
-        if (ended || deadline.passed(clock)) {
-            return ended;
-        }
-    }
+    });
 }
 
 /// The guest's connection to its target must not outlive the target: while qemu writes the last
@@ -159,11 +178,11 @@ public:
     }
 
     /// Ask often: what qemu has not connected yet has no limit yet.
-    void look() {
+    void look(Milliseconds timeout = peer_timeout) {
         if (!connections_) {
             return;
         }
-        const auto limited = connections_->break_when_silent(peer_timeout);
+        const auto limited = connections_->break_when_silent(timeout);
         problem_ = limited ? "" : limited.error().message;
     }
 
@@ -195,7 +214,7 @@ public:
             return;
         }
         tell(*progress);
-        allow_downtime();
+        allow_downtime(progress->iteration);
         if (request_.post_copy && !post_copy_ && progress->iteration > 1) {
             post_copy_ = start_post_copy();
         }
@@ -203,9 +222,16 @@ public:
 
     [[nodiscard]] bool in_post_copy() const { return post_copy_; }
 
-    void abort() {
-        const auto aborted = on_domain(virDomainAbortJob);
-        static_cast<void>(aborted); // the transfer's own end says whether it worked
+    /// Whether qemu has taken the request. It may have completed the migration before.
+    bool abort() { return on_domain(virDomainAbortJob).has_value(); }
+
+    bool guest_is_running() {
+        return on_domain([](virDomainPtr domain) {
+                   int state = VIR_DOMAIN_NOSTATE;
+                   const bool known = virDomainGetState(domain, &state, nullptr, 0) == 0;
+                   return known && state == VIR_DOMAIN_RUNNING ? 0 : -1;
+               })
+            .has_value();
     }
 
 private:
@@ -223,7 +249,8 @@ private:
         return MigrationProgress{.total_bytes = statistics.number(VIR_DOMAIN_JOB_MEMORY_TOTAL),
                                  .remaining_bytes =
                                      statistics.number(VIR_DOMAIN_JOB_MEMORY_REMAINING),
-                                 .iteration = statistics.number(VIR_DOMAIN_JOB_MEMORY_ITERATION)};
+                                 .iteration = statistics.number(VIR_DOMAIN_JOB_MEMORY_ITERATION),
+                                 .bytes_per_second = statistics.number(VIR_DOMAIN_JOB_MEMORY_BPS)};
     }
 
     Status on_domain(const std::function<int(virDomainPtr)>& function) {
@@ -239,13 +266,14 @@ private:
     }
 
     /// qemu takes it only while a migration runs.
-    void allow_downtime() {
-        if (request_.downtime_ms == 0 || downtime_set_) {
-            return;
+    void allow_downtime(std::uint64_t pass) {
+        const unsigned wanted =
+            permitted_downtime(request_.downtime_ms, request_.max_downtime_ms, pass);
+        if (wanted > downtime_ms_ && on_domain([wanted](virDomainPtr domain) {
+                return virDomainMigrateSetMaxDowntime(domain, wanted, 0);
+            })) {
+            downtime_ms_ = wanted;
         }
-        downtime_set_ = on_domain([milliseconds = request_.downtime_ms](virDomainPtr domain) {
-                            return virDomainMigrateSetMaxDowntime(domain, milliseconds, 0);
-                        }).has_value();
     }
 
     bool start_post_copy() {
@@ -257,7 +285,7 @@ private:
     LibvirtConnection connection_;
     DomainIdentity identity_;
     MigrationRequest request_;
-    bool downtime_set_ = false;
+    unsigned downtime_ms_ = 0;
     bool post_copy_ = false;
 };
 
@@ -283,15 +311,11 @@ Status migrate(LibvirtConnection& connection, const DomainIdentity& identity,
                const MigrationRequest& request, const Migrator::OnProgress& progress,
                const Deadline& deadline) {
     Clock& clock = connection.clock();
-    Arrival arrival(identity, request, clock);
-    Departure departure(connection.uri(), identity);
     PeerWatch peer(connection.uri(), identity, request);
-    auto running = connection.start<void>(
-        [identity, request](virConnectPtr open) { return transfer(open, identity, request); });
+    auto running = start_transfer(connection, identity, request);
     Supervisor supervisor(connection.uri(), clock, identity, request);
     while (!deadline.passed(clock)) {
-        if (auto ended = await_transfer(running, departure, arrival, clock,
-                                        deadline.within(clock, progress_interval))) {
+        if (auto ended = running.wait(clock, deadline.within(clock, progress_interval))) {
             return std::move(*ended);
         }
         peer.look();
@@ -300,16 +324,21 @@ Status migrate(LibvirtConnection& connection, const DomainIdentity& identity,
             break;
         }
     }
-    if (!supervisor.in_post_copy()) {
-        supervisor.abort();
-    }
-    if (auto ended = await_transfer(running, departure, arrival, clock,
-                                    Deadline::after(clock, abort_timeout))) {
-        if (*ended) {
+    peer.look(aborted_peer_timeout);
+    // qemu takes no abort while it sends the last pages, and the guest is lost if nobody waits.
+    const Deadline end(deadline.within(clock, peer_timeout).at() + abort_timeout);
+    bool aborted = false;
+    do {
+        aborted = aborted || (!supervisor.in_post_copy() && supervisor.abort());
+        const auto ended = running.wait(clock, Deadline::after(clock, prompt_abort));
+        if (ended && *ended) {
             return {};
         }
-        return fail(ErrorKind::timeout, "the migration was aborted at its deadline");
-    }
+        // libvirt confirms it only when the target has answered, which a dead one does not.
+        if (ended || (aborted && supervisor.guest_is_running())) {
+            return fail(ErrorKind::timeout, "the migration was aborted at its deadline");
+        }
+    } while (!end.passed(clock));
     return fail(ErrorKind::timeout,
                 "the migration timed out, and its abort was not confirmed" + peer.problem());
 }
