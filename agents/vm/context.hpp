@@ -43,6 +43,9 @@ struct Adapters {
     grant::Client* grants = nullptr; ///< null: the network
     std::filesystem::path domain_log_directory = "/var/log/libvirt/qemu";
     const multipath::Host* multipath = nullptr; ///< null: this host has no multipath LUNs
+    /// The agent's program. Without it, the agent does not follow or influence Pacemaker's plans.
+    std::filesystem::path program{};
+    bool arbitrated = false; ///< the isolation policy
 };
 
 /// The adapters, what was asked for, and the notes that this host keeps of the resource.

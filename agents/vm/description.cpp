@@ -303,6 +303,16 @@ void migration_speed_parameters(ParameterTable& table, Settings& settings) {
                .default_value = "0",
                .reloadable = true,
                .high = 2000000});
+    table.add(settings.migration.max_downtime_ms,
+              {.name = "migration_max_downtime",
+               .type = Type::integer,
+               .shortdesc = "Limit for raising the migration downtime in ms",
+               .longdesc = "If a live migration does not converge, the permitted downtime doubles "
+                           "after every second pass over the guest's memory, up to this many "
+                           "milliseconds. With 0, it is never raised.",
+               .default_value = "0",
+               .reloadable = true,
+               .high = 2000000});
     table.add(settings.migration.bandwidth_mib,
               {.name = "migration_speed",
                .type = Type::integer,
@@ -413,8 +423,8 @@ const ocf::Description& description() {
         .longdesc = "Manages a virtual machine through the libvirt API. The agent starts it from "
                     "its XML file as a transient domain once its disks are reachable. Stop tries "
                     "the guest agent, then ACPI, and finally destroys the guest within the stop "
-                    "timeout. An aborted live migration leaves the guest running on the source "
-                    "host. Set allow-migrate=true to enable live migration.",
+                    "timeout. A failed live migration leaves the guest running on the source "
+                    "host, and is retried later. Set allow-migrate=true to enable live migration.",
         .parameters = all_parameters(),
         .actions = {{.name = "start", .timeout = 90},
                     {.name = "stop", .timeout = 90},

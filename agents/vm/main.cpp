@@ -1,5 +1,6 @@
 // ocf:twinsite:vm
 #include "agents/vm/arbitration.hpp"
+#include "agents/vm/keeper.hpp"
 #include "agents/vm/own_attributes.hpp"
 #include "agents/vm/settings.hpp"
 #include "agents/vm/vm_agent.hpp"
@@ -9,7 +10,11 @@
 #include <twinsite/hypervisor/libvirt.hpp>
 #include <twinsite/hypervisor/xen_domains.hpp>
 #include <twinsite/multipath/host.hpp>
+#include <twinsite/process/background.hpp>
 
+#include <unistd.h>
+
+#include <csignal>
 #include <cstdio>
 #include <cstdlib>
 #include <memory>
@@ -17,6 +22,13 @@
 namespace {
 
 using namespace twinsite;
+
+std::filesystem::path own_program() {
+    std::error_code unknown;
+    const auto path = std::filesystem::read_symlink("/proc/self/exe", unknown);
+    // After an upgrade, the link ends in " (deleted)".
+    return path.parent_path() / "vm-agent";
+}
 
 /// Everything one action needs, kept alive as long as its table of actions.
 class Assembly {
@@ -35,7 +47,9 @@ public:
                   .commands = commands_,
                   .clock = clock_,
                   .note_folder = vm::note_directory(request.environment),
-                  .multipath = &multipath_}) {}
+                  .multipath = &multipath_,
+                  .program = own_program(),
+                  .arbitrated = arbiter::is_in_charge()}) {}
 
     vm::VmAgent& agent() { return agent_; }
 
@@ -85,9 +99,37 @@ ocf::Outcome perform_arbitrated(const ocf::Request& request) {
     return vm::with_arbitration(request, [&] { return perform(request); });
 }
 
+/// Started by migrate_to, whose environment it has. Returns when the keeper is running.
+Status become_keeper(const std::string& task) {
+    SystemClock clock;
+    auto request =
+        TRY(ocf::parse_request(vm::description(), "migrate_to", ocf::process_environment(), clock));
+    auto settings = TRY(vm::read_settings(request));
+    const Deadline action_end = request.deadline;
+    request.deadline = Deadline::after(clock, std::chrono::days(7));
+    const pid_t agent = ::getppid();
+    const auto file = vm::keeper_file(vm::note_directory(request.environment), request.resource());
+    return process::LockedBackground(file, clock).begin([&] {
+        const log::Session session({.name = fmt::format("vm({})", request.instance),
+                                    .use_stderr = false,
+                                    .use_syslog = true});
+        poll_until(clock, action_end, Milliseconds(50), [&] { return ::kill(agent, 0) != 0; });
+        Assembly assembly(request, std::move(settings));
+        vm::keep_guest(assembly.agent().context(), task);
+        std::_Exit(EXIT_SUCCESS);
+    });
+}
+
 } // namespace
 
 int main(int argc, char** argv) {
+    if (argc == 3 && argv[1] == vm::keeper_verb) {
+        const Status began = become_keeper(argv[2]);
+        if (!began) {
+            fmt::print(stderr, "{}\n", began.error().message);
+        }
+        return began ? EXIT_SUCCESS : EXIT_FAILURE;
+    }
     const int code = ocf::run(vm::description(), argc, argv, [](const ocf::Request& request) {
         return ocf::ActionTable{
             {request.action, [&request] { return perform_arbitrated(request); }}};

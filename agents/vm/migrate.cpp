@@ -3,13 +3,13 @@
 #include "agents/vm/handover.hpp"
 #include "agents/vm/host_disks.hpp"
 #include "agents/vm/identification.hpp"
+#include "agents/vm/planned_migration.hpp"
 #include "agents/vm/saving.hpp"
 #include "agents/vm/storage_watch.hpp"
 #include "agents/vm/vm_agent.hpp"
 
 #include <twinsite/base/text.hpp>
 #include <twinsite/base/vm_conventions.hpp>
-#include <twinsite/hypervisor/libvirt.hpp>
 #include <twinsite/log/log.hpp>
 
 #include <fmt/format.h>
@@ -59,16 +59,17 @@ Status judge_target(const hypervisor::Definition& definition, const TargetView& 
     return {};
 }
 
-Status check_target(const Context& context, const Definition& definition, const std::string& node,
-                    const std::string& daemon_uri, const Deadline& deadline) {
-    const auto target = context.migrator.inspect_target(
+Result<TargetView> look_at_target(const Context& context, const Definition& definition,
+                                  const std::string& node, const std::string& daemon_uri) {
+    const Deadline& deadline = context.request.deadline;
+    auto target = context.migrator.inspect_target(
         daemon_uri, definition,
         deadline.within(context.clock, std::min(target_timeout, deadline.left(context.clock) / 3)));
     if (!target) {
         return fail(target.error().kind,
                     fmt::format("{} cannot host the guest: {}", node, target.error().message));
     }
-    return judge_target(definition, *target, node, context.settings.check_memory);
+    return target;
 }
 
 /// Hold the migration and mark the guest as being in it.
@@ -102,46 +103,76 @@ void end_backup(const Context& context, const DomainIdentity& identity) {
                poll_interval, [&] { return !backed_up(); });
 }
 
-/// Say where the guest is. It is resumed here only when the target proves not to have it.
-ocf::Outcome after_failed_migration(const Context& context, const Definition& definition,
-                                    const Error& error, const std::string& node,
-                                    const std::string& daemon_uri) {
-    log::error("migration to {}: {}", node, error.message);
-    const auto sentence = [&](std::string_view where) {
-        const std::size_t room = ocf::reason_limit - std::min<std::size_t>(where.size() + 2, 100);
-        return ocf::Outcome::of(
-            ocf::ExitCode::error,
-            fmt::format("{}; {}", where, keep_end(printable(error.message, 400), room)));
-    };
-    const Observation seen =
-        observe_settled(context, definition.identity,
-                        context.request.deadline.within(context.clock, look_timeout), true);
+bool is_running_here(const Observation& seen) {
+    const Verdict verdict = judge(seen).verdict;
+    return verdict == Verdict::healthy || verdict == Verdict::degraded;
+}
+
+/// What became of a transfer that has failed.
+struct Aftermath {
+    std::string where;
+    bool only_here = false; ///< the guest is running here, and cannot be running on the target
+};
+
+/// The guest is resumed here only when the target proves not to have it.
+Aftermath find_guest(const Context& context, const Definition& definition, const std::string& node,
+                     const hypervisor::MigrationRequest& request) {
+    const Deadline& deadline = context.request.deadline;
+    const Observation seen = observe_settled(context, definition.identity,
+                                             deadline.within(context.clock, look_timeout), true);
     if (seen.daemon == Answer::silent) {
-        return sentence("the guest's location is unknown");
+        return {"the guest's location is unknown"};
     }
     const Judgement judgement = judge(seen);
-    if (judgement.verdict == Verdict::healthy) {
-        note_and_mark(context, definition.identity,
-                      context.request.deadline.within(context.clock, look_timeout));
-        return sentence("the guest is still running here");
+    const std::string where = judgement.verdict == Verdict::healthy
+                                  ? "the guest is still running here"
+                                  : judgement.reason;
+    if (is_running_here(seen) && request.arrive_paused) {
+        return {where, true};
     }
-    const auto target =
-        context.migrator.inspect_target(daemon_uri, definition, context.request.deadline);
+    const auto target = context.migrator.inspect_target(
+        request.daemon_uri, definition, deadline.within(context.clock, target_timeout));
     if (judgement.verdict == Verdict::stopped) {
-        return sentence(target && target->already_active ? fmt::format("the guest is on {}", node)
-                                                         : "the guest is no longer here");
+        return {target && target->already_active ? fmt::format("the guest is on {}", node)
+                                                 : "the guest is no longer here"};
     }
     const bool only_here = target && !target->already_active;
-    if (only_here && seen.domain.pause == hypervisor::PauseReason::migration &&
-        context.hypervisor.resume(definition.identity, context.request.deadline)) {
-        note_and_mark(context, definition.identity,
-                      context.request.deadline.within(context.clock, look_timeout));
-        return sentence("the guest is still running here after a pause");
+    if (seen.domain.pause != hypervisor::PauseReason::migration) {
+        return {where, only_here && is_running_here(seen)};
     }
-    if (seen.domain.pause == hypervisor::PauseReason::migration) {
-        return sentence("the guest is paused here, and libvirt has not finished the migration");
+    if (only_here && context.hypervisor.resume(definition.identity, deadline)) {
+        return {"the guest is still running here after a pause", true};
     }
-    return sentence(judgement.reason);
+    return {"the guest is paused here, and libvirt has not finished the migration"};
+}
+
+/// With the remedy.
+std::string too_slow(const Context& context, const hypervisor::MigrationProgress& last) {
+    const bool converges = last.iteration <= 2;
+    return fmt::format("{} MiB were left in pass {} at the timeout of {} s: {}",
+                       last.remaining_bytes >> 20U, last.iteration,
+                       context.request.timeout.count() / 1000,
+                       converges                                  ? "raise the migration timeout"
+                       : context.settings.migration.auto_converge ? "permit more downtime"
+                                                                  : "enable auto-converge");
+}
+
+ocf::Outcome after_failed_migration(const Context& context, const Definition& definition,
+                                    PlannedMigration& plan, const Aftermath& aftermath,
+                                    const std::string& cause) {
+    if (aftermath.only_here && plan.has_yielded()) {
+        return plan.yield(); // libvirt may still wait for a dead target; a monitor clears the mark
+    }
+    const std::string& where = aftermath.where;
+    const std::size_t room = ocf::reason_limit - std::min<std::size_t>(where.size() + 2, 100);
+    auto failure = ocf::Outcome::of(
+        ocf::ExitCode::error, fmt::format("{}; {}", where, keep_end(printable(cause, 400), room)));
+    if (!aftermath.only_here) {
+        return plan.give_up(std::move(failure));
+    }
+    note_and_mark(context, definition.identity,
+                  context.request.deadline.within(context.clock, look_timeout));
+    return plan.stay(std::move(failure), cause);
 }
 
 /// libvirt migrates no guest whose disk is being copied, and Pacemaker would restart it instead.
@@ -158,7 +189,8 @@ void end_block_copy(const Context& context, const DomainIdentity& identity) {
 }
 
 /// A guest follows its LUN immediately, when the host's kernel may not have reconnected yet.
-Status await_source_disks(const Context& context, const Definition& definition) {
+Status await_source_disks(const Context& context, const Definition& definition,
+                          PlannedMigration& plan) {
     const Deadline& deadline = context.request.deadline;
     if (host_disk_paths(definition).empty()) {
         return probe_disks(context, definition, deadline, look_timeout);
@@ -169,7 +201,7 @@ Status await_source_disks(const Context& context, const Definition& definition) 
     poll_until(context.clock, patience, poll_interval, [&] {
         restore_paths(context, definition, patience);
         answered = probe_disks(context, definition, deadline, look_timeout);
-        return answered.has_value();
+        return answered.has_value() || plan.must_yield();
     });
     return answered;
 }
@@ -177,7 +209,7 @@ Status await_source_disks(const Context& context, const Definition& definition) 
 /// Why the guest cannot leave this host. One that an I/O error has paused is resumed first, and
 /// SEEN is then what it has become.
 std::optional<ocf::Outcome> refuse_departure(const Context& context, const Definition& definition,
-                                             Observation& seen) {
+                                             PlannedMigration& plan, Observation& seen) {
     Judgement judgement = judge(seen);
     const auto other =
         other_self(context, definition.identity, &definition, seen, context.request.deadline);
@@ -201,13 +233,16 @@ std::optional<ocf::Outcome> refuse_departure(const Context& context, const Defin
                                                                       : ocf::ExitCode::error,
                                 "nothing to migrate: " + judgement.reason);
     }
+    if (seen.daemon == Answer::silent) { // after an attempt, its location would be unknown
+        return ocf::Outcome::of(ocf::ExitCode::error, "not migrated: " + seen.daemon_error);
+    }
     if (seen.domain.pause == hypervisor::PauseReason::saving) {
         return ocf::Outcome::of(ocf::ExitCode::error,
                                 "not migrated: the guest is " + judgement.reason);
     }
     // qemu would wait for its disks until the timeout.
     if (context.loss.read()) {
-        if (auto answered = await_source_disks(context, definition); !answered) {
+        if (auto answered = await_source_disks(context, definition, plan); !answered) {
             return ocf::Outcome::of(
                 ocf::ExitCode::error,
                 fmt::format("not migrated: storage is unreachable from this host: {}",
@@ -230,7 +265,61 @@ hypervisor::MigrationRequest request_for(const Settings& settings, const std::st
             .auto_converge = wishes.auto_converge,
             .post_copy = wishes.post_copy,
             .unsafe = wishes.unsafe,
-            .arrive_paused = arrive_paused};
+            .arrive_paused = arrive_paused,
+            .max_downtime_ms = wishes.max_downtime_ms};
+}
+
+ocf::Outcome not_migrated(const Error& error) {
+    return ocf::Outcome::of(ocf::ExitCode::error, fmt::format("not migrated: {}", error.message));
+}
+
+ocf::Outcome transfer(const Context& context, const Definition& definition, const Observation& seen,
+                      PlannedMigration& plan, const std::string& daemon_uri) {
+    const std::string node(context.request.meta("migrate_target"));
+    // In post-copy it runs on the target while its memory is still here.
+    const bool arrive_paused = seen.domain.state == hypervisor::DomainState::running &&
+                               !context.settings.migration.post_copy;
+    // Held until the end: what finds the mark without that holder may take it away.
+    const auto begun = arrive_paused ? begin_marked_migration(context, definition.identity)
+                                     : Result<FileDescriptor>(FileDescriptor());
+    if (!begun) {
+        return plan.stay(not_migrated(begun.error()));
+    }
+    log::notice("migrating domain {} to {}", definition.identity.name, daemon_uri);
+    plan.begin();
+    DiskOutage outage(context, definition, seen);
+    auto request = request_for(context.settings, node, daemon_uri, arrive_paused);
+    request.in_vain = [&] {
+        return plan.must_yield() || outage.look() || plan.deadline().passed(context.clock);
+    };
+    hypervisor::MigrationProgress last;
+    const auto migrated = context.migrator.migrate(
+        definition.identity, request,
+        [&](const hypervisor::MigrationProgress& progress) {
+            if (std::exchange(last, progress).iteration != progress.iteration) {
+                log::info("migration to {}: {} of {} MiB remaining, iteration {}", node,
+                          progress.remaining_bytes >> 20U, progress.total_bytes >> 20U,
+                          progress.iteration);
+            }
+            plan.report(progress);
+        },
+        plan.deadline());
+    if (migrated) {
+        context.note.remove();
+        context.migration.remove();
+        context.newest.forget(); // from now on its new host knows
+        context.health.forget();
+        return plan.arrive();
+    }
+    std::string cause = outage.found() ? DiskOutage::sentence() : migrated.error().message;
+    if (!plan.has_yielded()) {
+        log::error("migration to {}: {}", node, cause);
+    }
+    if (plan.deadline().passed(context.clock) && last.bytes_per_second > 0) {
+        cause += "; " + too_slow(context, last);
+    }
+    return after_failed_migration(context, definition, plan,
+                                  find_guest(context, definition, node, request), cause);
 }
 
 } // namespace
@@ -241,9 +330,10 @@ ocf::Outcome VmAgent::migrate_to() {
         return ocf::Outcome::of(ocf::ExitCode::invalid_argument,
                                 "migrate_to was called without a target node");
     }
+    PlannedMigration plan(context_, node);
     const auto definition = read_definition(context_.settings.config);
     if (!definition) {
-        return ocf::Outcome::of(ocf::ExitCode::error, definition.error().message);
+        return plan.stay(ocf::Outcome::of(ocf::ExitCode::error, definition.error().message));
     }
     const auto daemon_uri = daemon_uri_for(context_.settings, node);
     if (!daemon_uri) {
@@ -252,51 +342,35 @@ ocf::Outcome VmAgent::migrate_to() {
     Observation seen =
         observe_settled(context_, definition->identity,
                         context_.request.deadline.within(context_.clock, look_timeout), true);
-    if (auto refusal = refuse_departure(context_, *definition, seen)) {
-        return std::move(*refusal);
+    if (is_gone(seen) && plan.has_just_succeeded()) {
+        return plan.arrive();
     }
+    if (auto later = is_running_here(seen) ? plan.postpone() : std::nullopt) {
+        return std::move(*later);
+    }
+    if (auto refusal = refuse_departure(context_, *definition, plan, seen)) {
+        if (!is_running_here(seen)) {
+            return plan.give_up(std::move(*refusal));
+        }
+        return plan.has_yielded() ? plan.yield() : plan.stay(std::move(*refusal));
+    }
+    const auto target = look_at_target(context_, *definition, node, *daemon_uri);
     if (auto fits =
-            check_target(context_, *definition, node, *daemon_uri, context_.request.deadline)
+            target
+                .and_then([&](const TargetView& view) {
+                    return judge_target(*definition, view, node, context_.settings.check_memory);
+                })
                 .and_then([&] { return share_volumes_with(context_, definition->identity, node); })
                 .and_then([&] { return announce_handover(context_, node); });
         !fits) {
-        return ocf::Outcome::of(ocf::ExitCode::error,
-                                fmt::format("not migrated: {}", fits.error().message));
+        // What is active there may be a second instance, or the remains of the last attempt.
+        return target && target->already_active && !plan.is_retry()
+                   ? plan.give_up(not_migrated(fits.error()))
+                   : plan.stay(not_migrated(fits.error()));
     }
     end_backup(context_, definition->identity);
     end_block_copy(context_, definition->identity);
-    // In post-copy it runs on the target while its memory is still here.
-    const bool arrive_paused = seen.domain.state == hypervisor::DomainState::running &&
-                               !context_.settings.migration.post_copy;
-    // Held until the end: what finds the mark without that holder may take it away.
-    const auto begun = arrive_paused ? begin_marked_migration(context_, definition->identity)
-                                     : Result<FileDescriptor>(FileDescriptor());
-    if (!begun) {
-        return ocf::Outcome::of(ocf::ExitCode::error,
-                                fmt::format("not migrated: {}", begun.error().message));
-    }
-    log::notice("migrating domain {} to {}", definition->identity.name, *daemon_uri);
-    DiskOutage outage(context_, *definition, seen);
-    auto request = request_for(context_.settings, node, *daemon_uri, arrive_paused);
-    request.in_vain = [&outage] { return outage.look(); };
-    const auto migrated = context_.migrator.migrate(
-        definition->identity, request,
-        [&](const hypervisor::MigrationProgress& progress) {
-            log::info("migration to {}: {} of {} MiB remaining, iteration {}", node,
-                      progress.remaining_bytes >> 20U, progress.total_bytes >> 20U,
-                      progress.iteration);
-        },
-        context_.request.deadline.before(hypervisor::abort_timeout + look_timeout));
-    if (!migrated) {
-        const Error why{migrated.error().kind,
-                        outage.found() ? DiskOutage::sentence() : migrated.error().message};
-        return after_failed_migration(context_, *definition, why, node, *daemon_uri);
-    }
-    context_.note.remove();
-    context_.migration.remove();
-    context_.newest.forget(); // from now on its new host knows
-    context_.health.forget();
-    return ocf::Outcome::ok();
+    return transfer(context_, *definition, seen, plan, *daemon_uri);
 }
 
 ocf::Outcome VmAgent::migrate_from() {

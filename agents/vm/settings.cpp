@@ -4,6 +4,7 @@
 #include <twinsite/base/value_rules.hpp>
 #include <twinsite/base/vm_conventions.hpp>
 #include <twinsite/grant/domain.hpp>
+#include <twinsite/hypervisor/migration_tuning.hpp>
 #include <twinsite/log/log.hpp>
 
 #include <fmt/format.h>
@@ -138,11 +139,13 @@ Status check(const Settings& settings) {
 }
 
 /// Parallel connections avoid a crash in GnuTLS's TLS 1.3 rekeying. Only qemu supports them, and
-/// not with post-copy or with every compression method.
+/// not with post-copy, with every compression method or with a very low bandwidth limit.
 unsigned default_migration_connections(const Settings& settings) {
     const MigrationSettings& migration = settings.migration;
     const bool parallel = migration.tls && !migration.post_copy && migration.compression.empty() &&
-                          settings.hypervisor.starts_with("qemu");
+                          settings.hypervisor.starts_with("qemu") &&
+                          (migration.bandwidth_mib == 0 ||
+                           migration.bandwidth_mib >= hypervisor::parallel_bandwidth_step);
     return parallel ? 2U : 1U;
 }
 
@@ -150,6 +153,7 @@ unsigned default_migration_connections(const Settings& settings) {
 Status validate_for_xen(const MigrationSettings& migration) {
     for (const auto& [name, used] : {std::pair{"migration_speed", migration.bandwidth_mib > 0},
                                      {"migration_downtime", migration.downtime_ms > 0},
+                                     {"migration_max_downtime", migration.max_downtime_ms > 0},
                                      {"migration_connections", migration.connections > 1},
                                      {"migration_compression", !migration.compression.empty()},
                                      {"migration_tls", migration.tls},

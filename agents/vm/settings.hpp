@@ -27,6 +27,7 @@ struct MigrationSettings {
     bool auto_converge = false;
     bool post_copy = false;
     bool unsafe = false; ///< without libvirt's check of cache modes and file systems
+    unsigned max_downtime_ms = 0;
 };
 
 struct UtilizationSettings {

@@ -6,10 +6,12 @@
 #include "agents/vm/host_disks.hpp"
 #include "agents/vm/identification.hpp"
 #include "agents/vm/lost_storage_host.hpp"
+#include "agents/vm/precedence.hpp"
 #include "agents/vm/saving.hpp"
 #include "agents/vm/storage_watch.hpp"
 #include "agents/vm/vm_agent.hpp"
 
+#include <twinsite/base/text.hpp>
 #include <twinsite/log/log.hpp>
 
 #include <fmt/format.h>
@@ -206,6 +208,8 @@ Status wait_for_disks(const Context& context, const Definition& definition) {
     Status answered;
     bool told = false;
     Deadline next_query = Deadline::after(context.clock, storage_host_interval);
+    const Deadline patience = next_query;
+    std::optional<Precedence> cluster;
     poll_until(context.clock, deadline, poll_interval, [&] {
         // Each disk has its own time, and the last look has as much of it as the first.
         const Deadline round =
@@ -215,6 +219,15 @@ Status wait_for_disks(const Context& context, const Definition& definition) {
         if (!answered && !told) {
             told = true;
             log::notice("waiting for storage: {}", answered.error().message);
+            if (!context.program.empty() && context.request.is_from_pacemaker()) {
+                cluster.emplace(context);
+            }
+        }
+        if (!answered && cluster && patience.passed(context.clock)) {
+            if (const std::string work = cluster->held_up_by_start(); !work.empty()) {
+                answered = fail(answered.error().in("Pacemaker has to " + printable(work, 48)));
+                return true;
+            }
         }
         if (!answered && next_query.passed(context.clock)) {
             if (storage_host_is_lost(context, definition, deadline)) {

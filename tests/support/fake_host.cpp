@@ -252,7 +252,7 @@ Status FakeHost::migrate(const DomainIdentity&, const MigrationRequest& request,
         return asked;
     }
     migration = request;
-    progress({.total_bytes = 2, .remaining_bytes = 1, .iteration = 1});
+    progress({.total_bytes = 2, .remaining_bytes = 1, .iteration = 1, .bytes_per_second = 1});
     if (during_migration) {
         during_migration();
     }
@@ -411,6 +411,7 @@ Result<std::optional<Milliseconds>> FakeHost::silence(const Definition&, pid_t) 
 
 Result<process::Output> FakeHost::run(const process::Command& command, const Deadline&) {
     done.push_back("run " + command.text());
+    last_input = command.input;
     return programs ? programs(command.argv) : command_output;
 }
 

@@ -82,6 +82,7 @@ public:
     // What a test looks at.
     std::vector<std::string> done;
     hypervisor::MigrationRequest migration;
+    std::string last_input; ///< of a program
 
     /// Something that happens AFTER from now, whoever is acting then.
     void later(Milliseconds after, std::function<void()> event);

@@ -61,10 +61,14 @@ protected:
                        .network_folder = scratch.path() / "net",
                        .grants = grants,
                        .domain_log_directory = scratch.path(),
-                       .multipath = multipath_host});
+                       .multipath = multipath_host,
+                       .program = agent_program,
+                       .arbitrated = arbitrated});
         ocf::Outcome outcome;
         for (const auto& [name, act] : action_table(agent)) {
-            if (name == action) {
+            if (name == action && instead) {
+                instead(agent);
+            } else if (name == action) {
                 outcome = act();
             }
         }
@@ -90,6 +94,9 @@ protected:
     grant::Client* grants = nullptr;
     hypervisor::StorageProbe* storage = &host;
     const multipath::Host* multipath_host = nullptr;
+    std::filesystem::path agent_program;
+    bool arbitrated = false;
+    std::function<void(const VmAgent&)> instead; ///< of the action
     Milliseconds took{};
     hypervisor::DomainIdentity rot{"rot", "11111111-2222-3333-4444-555555555555"};
 };
