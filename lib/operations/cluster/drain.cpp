@@ -1,5 +1,9 @@
+#include "lib/operations/cluster/failback.hpp"
 #include "lib/operations/cluster/partial_change.hpp"
+#include "lib/operations/vms/migration_states.hpp"
+#include "lib/operations/vms/resource.hpp"
 
+#include <twinsite/base/text.hpp>
 #include <twinsite/operations/cluster_requests.hpp>
 #include <twinsite/operations/live.hpp>
 #include <twinsite/operations/path_states.hpp>
@@ -187,6 +191,52 @@ Status move_luns_then_enter_standby(Environment& env, const site::Topology& topo
     return moved;
 }
 
+bool runs_on_any(const site::ResourceState& resource, const std::vector<std::string>& nodes) {
+    return std::ranges::any_of(resource.running, [&](const site::Instance& instance) {
+        return std::ranges::count(nodes, instance.node) > 0;
+    });
+}
+
+std::vector<std::string> held_vms_on(const Environment& env, const Live& live,
+                                     const std::vector<std::string>& nodes) {
+    std::vector<std::string> held;
+    for (const auto& [id, resource] : live.state.resources) {
+        if (runs_on_any(resource, nodes) && current_hold(env, live.cib, resource)) {
+            held.push_back(id);
+        }
+    }
+    return held;
+}
+
+/// An explicit request does not wait for a back-off. Pacemaker is idle while a guest stays on a
+/// drained node, so the wait of PLAN has to look for them.
+void retry_and_await_held_vms(Environment& env, Plan& plan, const std::vector<std::string>& held,
+                              const std::vector<std::string>& nodes, const ChangeOptions& options) {
+    if (options.wait) {
+        Step& wait = plan.steps.back();
+        wait.run = [&env, nodes, timeout = *options.wait, settle = wait.run] {
+            const Deadline deadline = env.deadline(timeout);
+            return settle().and_then([&] {
+                return wait_for_held_vms(
+                    env, deadline.left(env.clock),
+                    [&](const site::ResourceState& each) { return runs_on_any(each, nodes); });
+            });
+        };
+    }
+    if (held.empty()) {
+        return;
+    }
+    const auto end_holds = [held](site::Xml& cib) {
+        for (const std::string& id : held) {
+            site::remove_leased(cib, site::hold_token(id));
+        }
+        return Status();
+    };
+    plan.steps.insert(plan.steps.end() - (options.wait ? 1 : 0),
+                      {.name = "retry the migration of " + join(held, ", "),
+                       .run = [&env, end_holds] { return edit_cib(env, end_holds); }});
+}
+
 } // namespace
 
 Result<Plan> plan_drain(Environment& env, const site::Topology& topology,
@@ -217,6 +267,7 @@ Result<Plan> plan_drain(Environment& env, const site::Topology& topology,
     }
     Plan result =
         plan_change(env, TRY(predict_change(env, live.cib, std::move(change.cib))), options);
+    retry_and_await_held_vms(env, result, held_vms_on(env, live, nodes), nodes, options);
     const bool moves_luns = service == Service::none && env.cluster.acts() &&
                             can_move_luns_first(topology, live, nodes);
     if (moves_luns && options.wait) {
@@ -238,8 +289,18 @@ Result<Plan> plan(Environment& env, const DrainRequest& request) {
     const auto nodes =
         TRY(or_bad_request(site::drain_targets(topology, request.kind, request.name)));
     const Service drained = request.keep_mirrors ? Service::mirrors : Service::none;
-    return plan_drain(env, topology, nodes, request.undrain ? Service::all : drained,
-                      change_options(env));
+    const ChangeOptions options = change_options(env);
+    Plan result =
+        TRY(plan_drain(env, topology, nodes, request.undrain ? Service::all : drained, options));
+    if (request.undrain && options.wait) {
+        // Rolling operations do not wait for this: their next drain may move the same VMs again.
+        Step& wait = result.steps.back();
+        wait.run = [&env, topology, nodes, timeout = *options.wait, returned = wait.run] {
+            return returned().and_then(
+                [&] { return wait_for_failback(env, topology, nodes, timeout); });
+        };
+    }
+    return result;
 }
 
 Result<Locks> locks(Environment& /*env*/, const DrainRequest& /*request*/) {

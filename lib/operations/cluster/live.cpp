@@ -1,3 +1,5 @@
+#include "lib/operations/vms/migration_states.hpp"
+
 #include <twinsite/attrd/node_attribute.hpp>
 #include <twinsite/operations/live.hpp>
 #include <twinsite/operations/path_states.hpp>
@@ -13,6 +15,8 @@ namespace {
 
 constexpr auto cluster_poll_interval = std::chrono::seconds(1);
 constexpr auto longest_migration = std::chrono::minutes(10);
+/// A change can cost a migration its progress, so the short ones may finish.
+constexpr auto short_migration = std::chrono::seconds(15);
 
 using PendingCheck = std::function<std::string(const site::ClusterState&)>;
 
@@ -29,13 +33,25 @@ std::string action_in_progress(const site::ClusterState& state) {
     return {};
 }
 
-Result<std::string> next_pending_action(Environment& env, const PendingCheck& pending) {
+/// Only agents that publish their progress keep a guest running when Pacemaker's plan changes.
+Result<bool> migrations_survive_changes(Environment& env, const site::Xml& cib) {
+    const auto running = running_migrations(env, TRY(env.cluster.state_in(cib)));
+    return !running.empty() &&
+           std::ranges::all_of(running, [](const auto& each) { return each.second.has_value(); });
+}
+
+Result<std::string> next_pending_action(Environment& env, const PendingCheck& pending,
+                                        ProgressNotes& notes) {
     const site::Xml cib = TRY(env.cluster.read());
     const auto movements = TRY(env.cluster.simulate(cib));
-    if (!movements.empty()) {
+    if (!movements.empty() && site::migrating_vms(movements).empty()) {
         return site::to_text(movements.front());
     }
     const auto state = TRY(env.cluster.state_in(cib));
+    notes.take(state);
+    if (!movements.empty()) {
+        return site::to_text(movements.front());
+    }
     const std::string action = action_in_progress(state);
     return action.empty() ? pending(state) : action;
 }
@@ -65,10 +81,12 @@ Status read_path_states(Environment& env, const site::Topology& topology,
 
 Result<std::optional<site::Xml>> wait_for_migrations(Environment& env) {
     const auto deadline = env.deadline(longest_migration);
+    const auto patience = env.deadline(short_migration);
     for (std::string reported; env.cluster.acts(); env.clock.pause(cluster_poll_interval)) {
         auto cib = TRY(env.cluster.read());
         const auto migrating = site::migrating_vms(TRY(env.cluster.simulate(cib)));
-        if (migrating.empty()) {
+        if (migrating.empty() ||
+            (patience.passed(env.clock) && TRY(migrations_survive_changes(env, cib)))) {
             return reported.empty() ? std::optional<site::Xml>{} : std::move(cib);
         }
         const std::string migration = site::to_text(migrating.front());
@@ -85,9 +103,10 @@ Result<std::optional<site::Xml>> wait_for_migrations(Environment& env) {
 
 Status wait_for_state(Environment& env, Milliseconds timeout, const PendingCheck& pending) {
     Result<std::string> next;
+    ProgressNotes notes(env);
     const bool ended = !env.cluster.acts() ||
                        poll_until(env.clock, env.deadline(timeout), cluster_poll_interval, [&] {
-                           next = next_pending_action(env, pending);
+                           next = next_pending_action(env, pending, notes);
                            return !next || next->empty();
                        });
     if (!next) {

@@ -1,8 +1,12 @@
+#include <twinsite/arbiter/client.hpp>
 #include <twinsite/base/file.hpp>
+#include <twinsite/base/text.hpp>
 #include <twinsite/operations/json.hpp>
 #include <twinsite/operations/local_checks.hpp>
 #include <twinsite/operations/prediction.hpp>
 #include <twinsite/site/check.hpp>
+#include <twinsite/site/cib_values.hpp>
+#include <twinsite/site/ids.hpp>
 #include <twinsite/site/preserved.hpp>
 #include <twinsite/site/probe_history.hpp>
 #include <twinsite/site/render.hpp>
@@ -40,6 +44,27 @@ Result<site::Xml> cib_with_topology(Environment& env, const site::Xml& before,
     return after;
 }
 
+/// The agent keeps every other guest running after a failed migration.
+std::vector<std::string> policy_restart_notes(const site::Xml& cib,
+                                              const std::vector<site::Movement>& movements) {
+    std::vector<std::string> vms;
+    const auto migrating = site::migrating_vms(movements);
+    auto attributes =
+        migrating.empty() ? decltype(site::node_attributes(cib))() : site::node_attributes(cib);
+    const std::string key(site::site_attribute);
+    for (const site::Movement& each : migrating) {
+        if (attributes[each.from][key] != attributes[each.to][key]) {
+            vms.push_back(each.resource);
+        }
+    }
+    if (vms.empty() || !arbiter::is_in_charge()) {
+        return {};
+    }
+    return {fmt::format("the policy \"arbitrated\" keeps a VM in its LUN's site, so Pacemaker "
+                        "restarts these there if their migration fails twice: {}",
+                        join(vms, ", "))};
+}
+
 } // namespace
 
 Result<Prediction> predict_change(Environment& env, site::Xml before, site::Xml after) {
@@ -62,6 +87,7 @@ Result<Prediction> predict_change(Environment& env, site::Xml before, site::Xml 
     if (const auto ended = site::after_maintenance(after)) {
         prediction.when_maintenance_ends = TRY(env.cluster.simulate(*ended));
     }
+    prediction.notes = policy_restart_notes(after, prediction.movements);
     prediction.starved = site::newly_unoffered(before, after);
     prediction.before = std::move(before);
     prediction.after = std::move(after);
@@ -78,7 +104,8 @@ Result<Prediction> predict(Environment& env, const site::Topology& topology) {
     site::Xml before = TRY(env.cluster.read());
     site::Xml after = TRY(cib_with_topology(env, before, topology));
     Prediction prediction = TRY(predict_change(env, std::move(before), std::move(after)));
-    prediction.notes = site::preserved_timeouts(topology, prediction.after);
+    std::ranges::move(site::preserved_timeouts(topology, prediction.after),
+                      std::back_inserter(prediction.notes));
     std::ranges::move(site::preserved_parameters(prediction.after),
                       std::back_inserter(prediction.notes));
     return prediction;

@@ -1,4 +1,5 @@
 #include "lib/operations/vms/lease.hpp"
+#include "lib/operations/vms/migration_states.hpp"
 
 #include <twinsite/arbiter/self_fencing.hpp>
 #include <twinsite/base/text.hpp>
@@ -9,6 +10,7 @@
 #include <twinsite/operations/machines.hpp>
 #include <twinsite/operations/path_states.hpp>
 #include <twinsite/operations/runner.hpp>
+#include <twinsite/site/ids.hpp>
 #include <twinsite/site/self_fencing.hpp>
 
 #include <fmt/format.h>
@@ -210,6 +212,27 @@ bool is_current_migration(const site::Finding& finding, site::ClusterSnapshot& s
     return lease && lease->expiry > snapshot.now;
 }
 
+void add_migration_findings(Environment& env, const site::ClusterSnapshot& snapshot,
+                            StatusReport& report) {
+    for (const auto& [id, progress] : running_migrations(env, snapshot.state)) {
+        if (progress) {
+            report.findings.push_back(
+                {"vm-migrating", site::Severity::notice, id,
+                 fmt::format("{} is migrating to {}: {}", id, progress->target, progress->text()),
+                 ""});
+        }
+    }
+    for (const site::VmEntry& vm : report.map.vms) {
+        const site::ResourceState* resource = snapshot.state.resource(site::vm_id(vm.vm->name));
+        if (const auto hold =
+                resource == nullptr ? std::nullopt : current_hold(env, snapshot.cib, *resource)) {
+            report.findings.push_back({"vm-migration-waiting", site::Severity::warning,
+                                       resource->id, hold_in_words(resource->id, *hold),
+                                       retry_in_words(env, *hold)});
+        }
+    }
+}
+
 } // namespace
 
 Result<StatusReport> read_status(Environment& env, const site::Topology& topology, bool all_nodes) {
@@ -240,6 +263,7 @@ Result<StatusReport> read_status(Environment& env, const site::Topology& topolog
     if (snapshot.quorum) {
         add_watchdog_findings(env, topology, report);
     }
+    add_migration_findings(env, snapshot, report);
     add_unfinished_findings(env, topology, report);
     site::sort_findings(report.findings);
     return report;

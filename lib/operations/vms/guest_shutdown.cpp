@@ -169,7 +169,9 @@ private:
             for (const RunningGuest& guest : running_) {
                 const std::string id = site::vm_id(guest.vm);
                 const site::ResourceState* now = live.state.resource(id);
-                if (now == nullptr || steady_node(*now) != guest.host) {
+                // A VM that a failed migration has blocked is probed when it changes.
+                const bool probed = now != nullptr && now->running.empty() && !now->failed;
+                if (now == nullptr || (steady_node(*now) != guest.host && !probed)) {
                     moved.insert(guest.vm);
                 } else if (recorded.contains({guest.host, id})) {
                     monitored_.emplace(guest.vm, guest.host);

@@ -2,6 +2,7 @@
 #include "lib/operations/vms/lease.hpp"
 #include "lib/operations/vms/migration.hpp"
 
+#include <twinsite/base/readiness.hpp>
 #include <twinsite/base/text.hpp>
 #include <twinsite/operations/disks/guests.hpp>
 #include <twinsite/operations/edited_topology.hpp>
@@ -38,6 +39,11 @@ std::string migration_obstacle(const site::Topology& topology, const site::Clust
     if (host.state != "online") {
         return fmt::format("{} is not available ({}): return it to service first", node.name,
                            host.state);
+    }
+    if (auto attributes = state.node(node.name)->attributes;
+        attributes[readiness::attribute] == readiness::unready) {
+        return fmt::format("{} is not ready: {}", node.name,
+                           printable(attributes[readiness::reason_attribute], 300));
     }
     if (node.memory_mib > 0 && unused_host_mib(host) < vm.vm->memory_mib) {
         return fmt::format("{} has {} MiB free, and {} needs {}: stop or migrate another VM first",

@@ -1,8 +1,8 @@
-// Pacemaker restarts a VM whose migration has failed. Here migrate_to has on-fail=block instead,
-// and probes then establish where the guest is.
+// A constraint has Pacemaker migrate the VM. If that fails, the agent keeps the guest running.
 #include "lib/operations/vms/migration.hpp"
 
 #include "lib/operations/vms/lease.hpp"
+#include "lib/operations/vms/migration_states.hpp"
 
 #include <twinsite/base/text.hpp>
 #include <twinsite/operations/vm_control.hpp>
@@ -14,8 +14,8 @@ namespace twinsite::operations {
 
 namespace {
 
-/// More than the timeouts of migrate_to and migrate_from together.
-constexpr std::chrono::minutes vm_migration_timeout{10};
+/// For migrate_from, and for the actions that are ahead.
+constexpr std::chrono::minutes vm_migration_allowance{5};
 constexpr std::chrono::minutes vm_reprobe_timeout{1};
 
 /// The last completed ACTION of RESOURCE on NODE, below ELEMENT of the CIB; null if there is none.
@@ -41,79 +41,69 @@ std::int64_t call_id_of(const site::Xml* action) {
     return action == nullptr ? 0 : parse_integer(action->get("call-id"), 0, INT64_MAX).value_or(0);
 }
 
-/// Pacemaker does not store the exit reason of a migration in the CIB.
-std::string logged_migration_error(Environment& env, const site::ClusterState& state,
-                                   const std::string& resource, const std::string& source) {
-    const site::ResourceState* connection = state.resource(source); // of a remote node
-    const std::string controller = connection == nullptr || connection->running.empty()
-                                       ? source
-                                       : connection->running.front().node;
-    const std::string start =
-        fmt::format("Result of migrate_to operation for {} on {}: ", resource, source);
-    const std::string log = env.remote
-                                .run_ok(controller, {{"grep", "--text", "--fixed-strings", start,
-                                                      "/var/log/pacemaker/pacemaker.log"},
-                                                     {}})
-                                .value_or("");
-    const auto last = log.rfind(start);
-    if (last == std::string::npos) {
-        return "Pacemaker's log is not available";
-    }
-    const std::string_view result = std::string_view(log).substr(last + start.size());
-    return one_line(trim(result.substr(0, result.rfind(" | "))), 300);
-}
-
 struct LeasedMigration {
     Environment& env;
     Lease lease;
     std::string resource;
     std::string target;
 
+    /// An explicit request does not wait for a back-off.
     [[nodiscard]] Status begin() const {
         return edit_cib(env, [this](site::Xml& cib) -> Status {
-            for (site::Xml& op : TRY(vm_primitive(cib, resource))->ensure("operations").children) {
-                if (op.get("name") == "migrate_to") {
-                    lease.set_meta(op, "on-fail", "block");
-                }
-            }
+            TRY(vm_primitive(cib, resource));
+            remove_leased(cib, site::hold_token(resource));
             lease.move(cib, resource, target);
             return {};
         });
     }
 
-    /// The source, if a failure of migrate_to blocks the resource; otherwise "".
-    [[nodiscard]] std::string failed_source(const Live& live) const {
-        const site::ResourceState& now = *live.state.resource(resource);
-        for (const site::Instance& each : now.running) {
-            const site::Xml* action = recorded_action(live.cib, resource, each.node, "migrate_to");
-            if (now.failed && !now.managed && each.node != target && action != nullptr &&
-                action->get("rc-code") != "0") {
-                return each.node;
+    [[nodiscard]] std::optional<site::MigrationHold> failure(const Live& live) const {
+        auto hold = site::migration_hold(live.cib, resource, env.unix_time_ms() / 1000);
+        return hold && std::ranges::count(hold->targets, target) > 0 ? hold : std::nullopt;
+    }
+
+    /// A migration that has yielded begins again after the probe.
+    [[nodiscard]] Result<Live> wait() const {
+        const Deadline deadline = env.deadline(std::chrono::seconds(
+            std::max<std::int64_t>(lease.expiry - env.unix_time_ms() / 1000, 0)));
+        ProgressNotes notes(env);
+        const auto has_ended = [&](const Live& live) {
+            notes.take(live.state);
+            return failure(live) || (steady_node(*live.state.resource(resource)) == target &&
+                                     !awaits_probe(env, live.cib, resource));
+        };
+        for (;;) {
+            Live live = TRY(wait_for_vms(env, {resource}, deadline.left(env.clock), has_ended));
+            if (has_ended(live) || !awaits_probe(env, live.cib, resource) ||
+                deadline.passed(env.clock)) {
+                return live;
             }
         }
-        return {};
     }
 
-    [[nodiscard]] Result<Live> wait() const {
-        return wait_for_vms(env, {resource}, vm_migration_timeout, [this](const Live& live) {
-            const site::ResourceState& now = *live.state.resource(resource);
-            return !failed_source(live).empty() || steady_node(now) == target;
-        });
+    /// Nobody wants the retry. The wait is only for the next command's sake.
+    [[nodiscard]] Status abandon(const site::MigrationHold& hold) const {
+        const auto is_settled = [this](const Live& live) {
+            return !awaits_probe(env, live.cib, resource) &&
+                   !steady_node(*live.state.resource(resource)).empty();
+        };
+        TRY(edit_cib(env, [this](site::Xml& cib) {
+            remove_leased(cib, lease.token);
+            remove_leased(cib, site::hold_token(resource));
+            return Status();
+        }));
+        static_cast<void>(wait_for_vms(env, {}, vm_reprobe_timeout, [&](const Live& live) {
+            return live.state.resource(resource) == nullptr || is_settled(live);
+        }));
+        env.step_had_no_effect = true;
+        return fail(ErrorKind::conflict, hold_in_words(resource, hold));
     }
 
-    /// Acts on the result of wait(), but does not release the lease.
+    /// Acts on the result of wait().
     [[nodiscard]] Status conclude(const Live& live) const {
         const site::ResourceState& now = *live.state.resource(resource);
-        if (const std::string source = failed_source(live); !source.empty()) {
-            const Status kept = reprobe(live.state, source);
-            env.step_had_no_effect = kept.has_value();
-            return fail(ErrorKind::conflict,
-                        fmt::format("the migration to {} failed: {}. {}", target,
-                                    logged_migration_error(env, live.state, resource, source),
-                                    kept ? fmt::format("The VM is still running on {}; the system "
-                                                       "log there has the details.",
-                                                       source)
-                                         : "Pacemaker recovers the VM: " + kept.error().message));
+        if (const auto hold = failure(live)) {
+            return abandon(*hold);
         }
         if (steady_node(now) != target) {
             return fail(ErrorKind::conflict,
@@ -121,37 +111,14 @@ struct LeasedMigration {
                                     resource, target));
         }
         TRY(suspend_failback(live));
-        return call_id_of(recorded_action(live.cib, resource, target, "migrate_from")) >
+        // After a probe, there is neither.
+        return call_id_of(recorded_action(live.cib, resource, target, "migrate_from")) >=
                        call_id_of(recorded_action(live.cib, resource, target, "start"))
                    ? Status()
                    : fail(ErrorKind::conflict,
                           fmt::format("{} was restarted on {} instead of being migrated: see "
                                       "\"twinsite history --since 1h\"",
                                       resource, target));
-    }
-
-    /// The target's history goes first: without the failure on the source, Pacemaker would trust
-    /// it. In maintenance mode, Pacemaker takes no action on the intermediate states.
-    [[nodiscard]] Status reprobe(const site::ClusterState& state, const std::string& source) const {
-        const auto suspend = [this](site::Xml& cib) -> Status {
-            remove_leased(cib.ensure("configuration").ensure("constraints"), lease.token);
-            lease.set_meta(*TRY(vm_primitive(cib, resource)), "maintenance", "true");
-            return {};
-        };
-        TRY(edit_cib(env, suspend));
-        for (const std::string& node : {target, source}) {
-            if (is_node_online(state, node)) {
-                TRY(run_cluster_tool(
-                    env, {"crm_resource", "--refresh", "--resource", resource, "--node", node}));
-            }
-        }
-        const auto probed = wait_for_vms(env, {}, vm_reprobe_timeout, [this](const Live& live) {
-            const site::ResourceState* now = live.state.resource(resource);
-            return now != nullptr && failed_source(live).empty() && !now->running.empty();
-        });
-        return probed && steady_node(*probed->state.resource(resource)) == source
-                   ? Status()
-                   : fail(ErrorKind::conflict, "see \"twinsite status\"");
     }
 
     [[nodiscard]] Status suspend_failback(const Live& live) const {
@@ -185,15 +152,12 @@ Status release_lease(Environment& env, const std::string& token) {
 
 Status migrate_resource(Environment& env, const std::string& resource, const std::string& target,
                         const std::function<Status()>& on_arrival) {
-    GuardedLease held = TRY(begin_lease(env, vm_migration_timeout));
+    const std::chrono::seconds transfer(
+        site::migrate_to_timeout_s(TRY(env.cluster.read()), resource));
+    GuardedLease held = TRY(begin_lease(env, transfer + vm_migration_allowance));
     const LeasedMigration migration{env, held.lease, resource, target};
     TRY(migration.begin());
-    const auto end = migration.wait();
-    if (!end && end.error().kind == ErrorKind::timeout) {
-        // Removing the constraint during the migration would restart the VM, so it has to expire.
-        TRY(held.guard.commit());
-    }
-    Status outcome = migration.conclude(TRY(end)).and_then(on_arrival);
+    Status outcome = migration.conclude(TRY(migration.wait())).and_then(on_arrival);
     TRY(release_lease(env, held.lease.token));
     TRY(held.guard.commit());
     return outcome;
