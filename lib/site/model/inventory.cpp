@@ -1,6 +1,7 @@
 #include "lib/site/model/inventory.hpp"
 
 #include "lib/site/model/pacemaker_syntax.hpp"
+#include "lib/site/model/spread.hpp"
 
 #include <fmt/format.h>
 
@@ -181,7 +182,7 @@ Inventory::Inventory(const Xml& section)
     }
     std::vector<const Xml*> around;
     for (const Xml& element : resources->children) {
-        if (element.name != "template") {
+        if (element.name != "template" && !element.get("id").starts_with(spread_prefix)) {
             top_level_.emplace_back(element.get("id"));
             add(element, around);
         }

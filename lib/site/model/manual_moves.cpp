@@ -1,4 +1,5 @@
 #include "lib/site/model/quoting.hpp"
+#include "lib/site/model/readiness_rules.hpp"
 #include "lib/site/model/scores.hpp"
 
 #include <twinsite/base/text.hpp>
@@ -19,22 +20,13 @@ Xml yield_constraint(const std::string& host, std::vector<std::string> resources
     std::ranges::sort(resources);
     const std::string id = std::string(yield_prefix) + host;
     const std::string pattern = fmt::format("^({})$", alternatives(resources));
-    const auto equals = [&](const char* suffix, const std::string& attribute,
-                            const std::string& value) {
-        return Xml{
-            "expression",
-            {{"id", id + suffix}, {"attribute", attribute}, {"operation", "eq"}, {"value", value}},
-            {}};
-    };
-    Xml constraint{"rsc_location", {{"id", id}, {"rsc-pattern", pattern}}, {}};
-    constraint.add(
-        {"rule",
-         {{"id", id + ".rule"},
-          {"boolean-op", "or"},
-          {"score", std::to_string(Scores().vm_host_yield)}},
-         {equals(".settled", std::string(settled_attribute), settled_value(host, pattern)),
-          equals(".moved", moved_attribute("%1"), host)}});
-    return constraint;
+    // One rule for all reasons, so that the preference is lowered only once.
+    return rule_for_resources(
+        id, std::move(resources), Scores().vm_host_yield, "or",
+        {attribute_expression(id + ".settled", settled_attribute, "eq",
+                              settled_value(host, pattern)),
+         attribute_expression(id + ".moved", moved_attribute("%1"), "eq", host),
+         while_not_ready(id, host)});
 }
 
 std::vector<std::string> yielded_resources(std::string_view pattern) {

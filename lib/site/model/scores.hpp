@@ -3,8 +3,10 @@
 // A VM's site: at home 100; where its LUN is 500. So a VM follows its LUN (vm_follows_lun), and
 // goes home with it. When it must not follow, 50 loses against home.
 // A VM's host within its site: 20 for the host twinsite spread it to, against 10 for staying: a VM
-// whose host returns goes back there by live migration, and nothing else makes it move. 5 for the
-// host it goes to while that one or its site is gone: enough to decide between equals.
+// whose host returns goes back there by live migration, and nothing else makes it move. 1 for the
+// host it goes to while that one or its site is gone: enough to decide between equals. The 20 fall
+// to 2 while the host is not ready, or while manual moves may stay. Every host that is not unready
+// gets 3, which outweighs those 2; the sum stays below 10, so readiness moves no running VM.
 // A LUN: its home replica is preferred with 200, far below the gap between a good replica and one
 // that knows less (CopyScores): home never promotes the worse copy. The stickiness of
 // its group's members sums up and must stay below 200 when failback is automatic.
@@ -22,11 +24,14 @@ struct Scores {
     int vm_with_lun = 500; ///< infinity when a VM must not leave its LUN's site (overflow: false)
     bool vm_with_lun_infinite = false;
     int vm_host = 20;
-    int vm_refuge = 5; ///< less than vm_stickiness
+    int vm_refuge = 1; ///< less than vm_stickiness
     int vm_stickiness = 10;
     int vm_group = 30;
-    /// Added to vm_host while manual moves may stay: the sum lies between refuge and stickiness.
-    int vm_host_yield = -12;
+    /// Added to vm_host while the host must not attract running VMs: the sum lies between
+    /// vm_refuge and vm_usable.
+    int vm_host_yield = -18;
+    /// For every host that is not unready.
+    int vm_usable = 3;
     /// Against the host of a VM to be avoided: more than host and stickiness, less than a site.
     int vm_apart = 40;
     int lun_home = 200;

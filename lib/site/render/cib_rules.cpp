@@ -1,7 +1,10 @@
 #include "lib/site/render/cib_rules.hpp"
 
+#include "lib/site/model/placement.hpp"
+#include "lib/site/model/readiness_rules.hpp"
 #include "lib/site/model/separation.hpp"
 
+#include <twinsite/base/readiness.hpp>
 #include <twinsite/site/ids.hpp>
 #include <twinsite/site/manual_moves.hpp>
 
@@ -63,22 +66,65 @@ void add_anti_colocations(const Topology& topology, const Scores& scores, Sectio
     }
 }
 
-void add_yielding_hosts(const Topology& topology, const std::vector<std::string>& hosts,
-                        Section& constraints) {
-    std::unordered_map<std::string_view, std::vector<std::string>> resources;
+bool has_peer(const Topology& topology, const Node& node, const auto& accept) {
+    return std::ranges::any_of(topology.nodes, [&](const Node& other) {
+        return other.compute && other.site == node.site && other.name != node.name && accept(other);
+    });
+}
+
+/// The resources of the VMs that prefer one host, by what lowers that preference.
+struct HostVms {
+    std::vector<std::string> yielding{}; ///< a manual move, or the host's readiness
+    std::vector<std::string> others{};   ///< only its readiness
+    /// Those among them whose home is this host alone, and whom no LUN keeps away from it.
+    std::vector<std::string> converged{};
+};
+
+void add_lowered_preferences(const Topology& topology, const std::vector<std::string>& hosts,
+                             const Scores& scores, Section& constraints) {
+    const Reach reach(topology);
+    std::unordered_map<std::string_view, std::vector<const Vm*>> preferring;
     for (std::size_t i = 0; i < hosts.size(); ++i) {
-        if (topology.vms[i].host.empty()) {
-            resources[hosts[i]].push_back(vm_id(topology.vms[i].name));
-        }
+        preferring[hosts[i]].push_back(&topology.vms[i]);
     }
     for (const Node& node : topology.nodes) {
-        const auto is_peer = [&](const Node& other) {
-            return other.compute && other.site == node.site && other.name != node.name;
-        };
-        if (resources.contains(node.name) && std::ranges::any_of(topology.nodes, is_peer)) {
-            constraints.add(yield_constraint(node.name, std::move(resources[node.name])));
+        const bool yields = scores.vm_stickiness < scores.vm_host &&
+                            has_peer(topology, node, [](const Node&) { return true; });
+        HostVms vms;
+        for (const Vm* vm : preferring[node.name]) {
+            (yields && vm->host.empty() ? vms.yielding : vms.others).push_back(vm_id(vm->name));
+            const auto could_run = [&](const Node& peer) { return reach.reaches(peer.name, *vm); };
+            if (reach.is_local(*vm) && !has_peer(topology, node, could_run)) {
+                vms.converged.push_back(vm_id(vm->name));
+            }
         }
+        if (!vms.yielding.empty()) {
+            constraints.add(yield_constraint(node.name, std::move(vms.yielding)));
+        }
+        const auto lower = [&](const char* what, std::vector<std::string> resources, int score) {
+            const std::string id = fmt::format("{}{}-{}", readiness_prefix, what, node.name);
+            if (!resources.empty()) {
+                constraints.add(rule_for_resources(id, std::move(resources), score, "or",
+                                                   {while_not_ready(id, node.name)}));
+            }
+        };
+        lower("host", std::move(vms.others), scores.vm_host_yield);
+        lower("home", std::move(vms.converged), -scores.vm_home);
     }
+}
+
+/// It adds to the other hosts, because Pacemaker runs nothing on a node with a negative score. "ne"
+/// also holds where the attribute is not set.
+Xml usable_hosts(const Topology& topology, const Scores& scores) {
+    std::vector<std::string> resources;
+    resources.reserve(topology.vms.size());
+    for (const Vm& vm : topology.vms) {
+        resources.push_back(vm_id(vm.name));
+    }
+    const std::string id = fmt::format("{}usable", readiness_prefix);
+    return rule_for_resources(
+        id, std::move(resources), scores.vm_usable, "and",
+        {attribute_expression(id + ".expr", readiness::attribute, "ne", readiness::unready)});
 }
 
 } // namespace
@@ -104,8 +150,9 @@ void add_placement_rules(const Topology& topology, const std::vector<std::string
     if (!topology.anti_affinity.empty()) {
         add_anti_colocations(topology, scores, constraints);
     }
-    if (scores.vm_stickiness < scores.vm_host) {
-        add_yielding_hosts(topology, hosts, constraints);
+    if (!topology.vms.empty()) {
+        add_lowered_preferences(topology, hosts, scores, constraints);
+        constraints.add(usable_hosts(topology, scores));
     }
 }
 

@@ -67,10 +67,11 @@ std::string resource_commands(const Xml& resource, PcsSyntax syntax) {
                utilization(resource, "resource", resource.get("id"));
     }
     if (resource.name == "clone") {
-        return primitive_command(resource.children.front(),
-                                 fmt::format(" clone {}{}{}", resource.get("id"),
-                                             newer ? " --future meta" : "",
-                                             pairs(resource, "meta_attributes")));
+        const Xml& member = resource.children.front();
+        return primitive_command(member, fmt::format(" clone {}{}{}", resource.get("id"),
+                                                     newer ? " --future meta" : "",
+                                                     pairs(resource, "meta_attributes"))) +
+               utilization(member, "resource", member.get("id"));
     }
     std::string text;
     for (const Xml& member : resource.children) {

@@ -71,11 +71,12 @@ std::multiset<std::string> facts(const std::filesystem::path& file) {
 
 /// The example with everything that has a form of its own: a failback window, a node with a BMC
 /// and two PDUs, a node without VMs, a remote one, watchdogs, a group and an order of VMs, a way to
-/// migrate.
+/// migrate, no overflow.
 std::string rich_text() {
     std::string text = example_text();
     const std::vector<std::pair<std::string, std::string>> changes{
         {"\"failback\": \"automatic\"", "\"failback\": { \"window\": \"22:30-05:15\" }"},
+        {"\"overflow\": true", "\"overflow\": false"},
         {"\"pdus\": {",
          "\"migration\": { \"transport\": \"tcp\" },\n\"pdus\": { \"pdu-2\": "
          "{ \"site\": \"rz1\", \"address\": \"10.77.1.33\", \"snmp\": { "
