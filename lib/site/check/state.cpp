@@ -1,3 +1,4 @@
+#include "lib/site/check/readiness.hpp"
 #include "lib/site/model/policy.hpp"
 
 #include <twinsite/base/text.hpp>
@@ -179,6 +180,8 @@ std::vector<Finding> check_state(const Topology& topology, const ClusterState& s
     std::vector<Finding> findings;
     check_nodes(topology, state, findings);
     check_health(state, findings);
+    const AwaitedHosts awaited = awaited_hosts(topology, state);
+    check_readiness(state, awaited, findings);
     check_versions(state, findings);
     const SiteMap map = map_sites(topology, state);
     for (const LunEntry& lun : map.luns) {
@@ -205,7 +208,11 @@ std::vector<Finding> check_state(const Topology& topology, const ClusterState& s
                      : fmt::format("{} {} on {}; its home is {}", vm.vm->name,
                                    vm.place == Place::unknown ? "was last seen" : "runs", vm.node,
                                    vm.vm->home),
-                 how_it_returns(topology, map, vm)});
+                 awaited.contains(vm.vm->name)
+                     ? fmt::format("Its preferred host {} is not ready yet, which can delay its "
+                                   "failback; see the finding for that host.",
+                                   awaited.at(vm.vm->name))
+                     : how_it_returns(topology, map, vm)});
         }
         if (vm.apart) {
             findings.push_back(

@@ -213,6 +213,8 @@ constexpr auto kinds = std::to_array<FindingKind>({
     {"vm-paused", cluster, "A VM is paused on purpose",
      "An administrator has suspended it, or libvirt is saving it.",
      "To continue it, run \"virsh resume\"."},
+    {"vm-migrating", cluster, "A VM is migrating",
+     "The time left is that of the current pass over the guest's memory.", "None is needed."},
     {"vm-migration-waiting", cluster, "A migration is waiting to be retried",
      "A migration failed, was refused or yielded to recovery. The guest is running, and the "
      "migration is retried at the stated time.",
@@ -274,6 +276,13 @@ constexpr auto kinds = std::to_array<FindingKind>({
     {"node-without-site-attribute", cluster, "A node has no \"site\" attribute",
      "Rules treat all such nodes as one site.",
      "Add it to the topology if necessary, and run \"twinsite apply\"."},
+    {"node-unready", cluster, "A host cannot take VMs",
+     "libvirt, its migration port, a certificate, a bridge or access to storage does not work "
+     "there. No VM migrates to it, and restarts prefer the other hosts of its site.",
+     "Fix the reported cause. The host is checked again automatically."},
+    {"node-settling", cluster, "A failback is waiting for a host",
+     "The host has been ready for less than the policy's \"failback_delay\".",
+     "Wait, or move a VM now with \"twinsite vm migrate\"."},
     {"node-unhealthy", cluster, "Sensors predict a hardware failure",
      "While the host is red, it is evacuated as capacity allows.",
      "Identify the part with \"twinsited status\". After the repair, \"systemctl reload "

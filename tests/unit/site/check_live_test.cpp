@@ -336,6 +336,32 @@ TEST_F(State, node_unhealthy) {
     EXPECT_TRUE(found("node-unhealthy"));
 }
 
+TEST_F(State, an_unready_host_is_reported_with_its_reason) {
+    state.nodes[1].attributes["twinsite-readiness"] = "unready";
+    state.nodes[1].attributes["twinsite-readiness-reason"] = "the bridge br0 is missing";
+    const auto findings = check_state(topology, state);
+    ASSERT_EQ(findings.size(), 1U);
+    EXPECT_EQ(findings[0].code, "node-unready");
+    EXPECT_EQ(findings[0].problem, "the bridge br0 is missing");
+    state.nodes[1].online = false;
+    EXPECT_FALSE(found("node-unready"));
+}
+
+TEST_F(State, a_settling_host_is_reported_only_while_a_failback_waits) {
+    state.nodes[1].attributes["twinsite-readiness"] = "settling";
+    EXPECT_FALSE(found("node-settling"));
+    state.resources["vm_rosa"].running = {{"rz1-a", false}};
+    EXPECT_TRUE(found("node-settling"));
+    state.nodes[1].attributes["twinsite-moved-vm_rosa"] = "rz1-b";
+    EXPECT_FALSE(found("node-settling")) << "it was moved manually";
+    state.resources["vm_rosa"].running = {{"rz2-b", false}};
+    EXPECT_THAT(check_state(topology, state),
+                ::testing::Contains(::testing::Field(
+                    &Finding::remedy, HasSubstr("preferred host rz1-b is not ready yet"))));
+    topology.policy.failback = Failback::manual;
+    EXPECT_FALSE(found("node-settling"));
+}
+
 TEST_F(State, mixed_versions) {
     for (NodeState& node : state.nodes) {
         node.attributes["#feature-set"] = "3.16.2";
