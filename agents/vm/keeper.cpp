@@ -78,6 +78,10 @@ private:
             return call.node == node_ && call.operation == "migrate_to" && !call.succeeded;
         });
     }
+    /// The end of the hold would call a migration to another host back.
+    [[nodiscard]] bool is_migrating() const {
+        return has_call([](const RecordedCall& call) { return call.pending && !call.recurring; });
+    }
     [[nodiscard]] std::string fail_count() const {
         return fmt::format("fail-count-{}#migrate_to_0", resource_);
     }
@@ -295,7 +299,8 @@ bool Keeper::stay_blocked() {
             return false;
         }
         if (step == KeeperStep::reprobe) {
-            if (seen.due) { // first, so that the next attempt is not refused
+            // First, so that the next attempt is not refused. Otherwise other hosts get their turn.
+            if (seen.due && (hold_.insisted || hold_.targets.empty())) {
                 end(site::hold_token(resource_));
             }
             const Status probed =
@@ -343,10 +348,9 @@ void Keeper::await_retry() {
         } else if (!tidy && !monitored && hold_.host == node_ && guest_has_failed()) {
             recover();
             return;
-        } else if (held && is_due()) {
+        } else if (held && tidy && is_due() && !is_migrating()) {
             end(site::hold_token(resource_));
             held = false;
-            busy_at_ = context_.clock.now(); // the next attempt may follow
         }
     }
 }
@@ -420,8 +424,11 @@ Status write_hold(const Context& context, const site::Xml& cib,
                   const std::optional<site::MigrationHold>& hold,
                   const std::vector<site::Lease>& outdated) {
     std::int64_t expiry = unix_time() + hold_lifetime.count();
-    for (const site::Lease& lease : outdated) { // the expiry tells them apart
-        expiry = std::max(expiry, lease.expiry + 1);
+    const std::int64_t longer = site::migrate_to_timeout_s(cib, context.request.resource());
+    while (std::ranges::any_of(outdated, [&](const site::Lease& lease) {
+        return lease.expiry == expiry || lease.expiry == expiry + longer;
+    })) {
+        ++expiry; // it tells them apart
     }
     const site::Xml entries =
         TRY(site::hold_entries(cib, std::string(context.request.resource()), expiry, hold));
@@ -434,6 +441,12 @@ Status write_hold(const Context& context, const site::Xml& cib,
 std::filesystem::path keeper_file(const std::filesystem::path& note_folder,
                                   std::string_view resource) {
     return note_folder / file_name(resource, "keeper");
+}
+
+bool has_keeper(const Context& context) {
+    return process::LockedBackground(keeper_file(context.note_folder, context.request.resource()),
+                                     context.clock)
+        .alive();
 }
 
 bool end_keeper(const Context& context) {

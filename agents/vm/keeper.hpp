@@ -39,6 +39,7 @@ Status write_hold(const Context& context, const site::Xml& cib,
 /// Replaces the resource's keeper. TASK is "hold" after a failure; after a success, it is the
 /// transition_inputs() with which Pacemaker would continue the migration.
 Status start_keeper(const Context& context, const std::string& task);
+[[nodiscard]] bool has_keeper(const Context& context);
 /// Whether there was one.
 bool end_keeper(const Context& context);
 

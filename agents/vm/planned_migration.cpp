@@ -44,6 +44,9 @@ PlannedMigration::PlannedMigration(const Context& context, std::string target)
     }
     attempts_ = MigrationAttempts::read(context);
     earlier_ = site::migration_hold(cluster_.emplace(context).cib(), resource_, unix_time());
+    if (earlier_ && earlier_->retry <= unix_time() && !has_keeper(context)) {
+        earlier_.reset(); // nobody is left to remove it
+    }
     if (const auto blocks = own_leases(site::block_token(resource_)); !blocks.empty()) {
         // It would hide this attempt's result from Pacemaker, and its keeper would erase that.
         repeats_yield_ = end_keeper(context) && earlier_ && earlier_->targets.empty();
@@ -60,7 +63,7 @@ std::vector<site::Lease> PlannedMigration::own_leases(const std::string& token) 
 
 bool PlannedMigration::was_refused() const {
     return earlier_ && earlier_->host == context_.request.node() &&
-           std::ranges::count(earlier_->targets, target_) > 0 && earlier_->retry > unix_time();
+           std::ranges::count(earlier_->targets, target_) > 0;
 }
 
 std::string PlannedMigration::why_it_must_leave() const {
@@ -93,7 +96,7 @@ std::optional<ocf::Outcome> PlannedMigration::postpone() {
     if (earlier_ && was_refused()) {
         earlier_->insisted = true;
         return hold(refusal(fmt::format("not migrated: the next attempt is due in {} s",
-                                        earlier_->retry - unix_time())),
+                                        std::max<std::int64_t>(earlier_->retry - unix_time(), 0))),
                     *earlier_);
     }
     if (attribute_of(cluster_->cib(), target_, readiness::attribute) == readiness::unready) {
@@ -186,7 +189,7 @@ ocf::Outcome PlannedMigration::stay(ocf::Outcome failure, const std::string& cau
                                .targets = {target_},
                                .retry = unix_time() + back_off(attempts_.failures).count(),
                                .reason = cause.empty() ? failure.reason : cause};
-    if (earlier_ && earlier_->retry > unix_time()) {
+    if (earlier_) {
         std::ranges::copy_if(earlier_->targets, std::back_inserter(wanted.targets),
                              [this](const std::string& each) { return each != target_; });
     }

@@ -39,8 +39,9 @@ std::vector<Lease> leases_in(const Xml& cib, std::string_view resource, std::str
 std::optional<MigrationHold> migration_hold(const Xml& cib, std::string_view resource,
                                             std::int64_t now);
 
-/// The <configuration> that "cibadmin --modify" merges to add the block and, if given, the HOLD,
-/// both until EXPIRY. Error conflict: the resource is missing, or sets its own on-fail.
+/// The <configuration> that "cibadmin --modify" merges to add the block until EXPIRY. The HOLD, if
+/// given, lasts longer by the time of a migration to another host. Error conflict: the resource is
+/// missing, or sets its own on-fail.
 Result<Xml> hold_entries(const Xml& cib, const std::string& resource, std::int64_t expiry,
                          const std::optional<MigrationHold>& hold);
 /// The ID of the operation that hold_entries() adds to a resource without a migrate_to.

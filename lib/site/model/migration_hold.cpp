@@ -207,7 +207,7 @@ Result<Xml> hold_entries(const Xml& cib, const std::string& resource, std::int64
     }
     primitive->add(TRY(blocking_operations(*path.back(), {block_token(resource), expiry})));
     if (hold) {
-        const Lease lease{hold_token(resource), expiry};
+        const Lease lease{hold_token(resource), expiry + migrate_to_timeout_s(cib, resource)};
         add_hold_record(*primitive, lease, *hold);
         if (!hold->targets.empty()) {
             root.ensure("configuration")

@@ -68,6 +68,17 @@ TEST_F(Keeping, a_reload_supersedes_the_probe_once_the_monitor_runs) {
     EXPECT_TRUE(ran("--modify --xpath /cib/status/node_state[@uname='a']"));
 }
 
+TEST_F(Keeping, the_hold_outlasts_a_migration_to_another_host) {
+    fail_migration(1);
+    host.later(6s, [this] { record("a", "vm_rot", "migrate_to", "-1", "193"); });
+    host.later(25min, [this] {
+        EXPECT_TRUE(hold());
+        record("a", "vm_rot", "stop", "0", "0");
+    });
+    keep();
+    EXPECT_GE(took, 25min);
+}
+
 TEST_F(Keeping, the_handover_stays_open_while_the_target_is_silent) {
     fail_migration(1);
     host.target = fail(ErrorKind::timeout, "silent");
