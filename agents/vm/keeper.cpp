@@ -356,12 +356,8 @@ void Keeper::await_retry() {
 }
 
 void Keeper::hold() {
-    // A probe before the DC has counted the failure would leave the count behind.
     poll_until(context_.clock, Deadline::after(context_.clock, result_timeout), keeper_glance,
-               [this] {
-                   return look() && has_failed_migration() &&
-                          !attribute_of(cib(), node_, fail_count()).empty();
-               });
+               [this] { return look() && has_failed_migration(); });
     if (!cib().name.empty() &&
         site::leases_in(cib(), resource_, site::block_token(resource_)).empty()) {
         return; // the agent was killed

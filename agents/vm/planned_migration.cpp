@@ -19,6 +19,8 @@ namespace {
 
 constexpr Milliseconds report_interval{3000};
 constexpr Milliseconds report_timeout{2000};
+/// That is of any use.
+constexpr Milliseconds shortest_failure_timeout{30000};
 /// For finding the guest after the transfer, and for the hold.
 constexpr Milliseconds conclusion_reserve{5000};
 constexpr Milliseconds hold_reserve{25000};
@@ -160,7 +162,27 @@ void PlannedMigration::withdraw_progress() {
     }
 }
 
+/// Pacemaker dates a failure from the beginning of its action, and does not count those of
+/// migrations. After a long one, it would ignore the failure as expired, unless there is a count.
+void PlannedMigration::count_failure() const {
+    if (!cluster_ || context_.clock.now() - began_ < shortest_failure_timeout) {
+        return;
+    }
+    const Deadline deadline = Deadline::after(context_.clock, 2 * report_timeout);
+    const auto set = [&](const char* name, std::int64_t value) {
+        return attrd::NodeAttribute(fmt::format("{}-{}#migrate_to_0", name, resource_),
+                                    context_.commands, context_.request.node())
+            .set(std::to_string(value), deadline);
+    };
+    if (const Status done =
+            set("last-failure", unix_time()).and_then([&] { return set("fail-count", 1); });
+        !done) {
+        log::warning("Pacemaker may ignore this failure: {}", done.error().message);
+    }
+}
+
 ocf::Outcome PlannedMigration::hold(ocf::Outcome failure, const site::MigrationHold& wanted) {
+    count_failure();
     withdraw_progress();
     std::vector<site::Lease> outdated = own_leases(site::hold_token(resource_));
     std::ranges::copy(own_leases(site::block_token(resource_)), std::back_inserter(outdated));
@@ -206,6 +228,7 @@ ocf::Outcome PlannedMigration::yield() {
 }
 
 ocf::Outcome PlannedMigration::give_up(ocf::Outcome failure) {
+    count_failure();
     withdraw_progress();
     if (repeats_yield_) {
         static_cast<void>(end_leases(context_, own_leases(site::block_token(resource_))));

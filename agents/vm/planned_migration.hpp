@@ -43,9 +43,11 @@ private:
     [[nodiscard]] bool was_refused() const;
     [[nodiscard]] std::vector<site::Lease> own_leases(const std::string& token) const;
     ocf::Outcome hold(ocf::Outcome failure, const site::MigrationHold& wanted);
+    void count_failure() const;
     void withdraw_progress();
 
     const Context& context_;
+    TimePoint began_ = context_.clock.now();
     std::string resource_;
     std::string target_;
     std::optional<Precedence> cluster_;

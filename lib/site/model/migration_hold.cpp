@@ -151,6 +151,22 @@ Result<Xml> blocking_operations(const Xml& primitive, const Lease& lease) {
     return outline;
 }
 
+/// Below ELEMENT of the status section; "" if there is none.
+std::string source_of_failed_migration(const Xml& element, std::string_view resource) {
+    if (element.get("operation") == "migrate_to" && element.get("op-status") != "-1" &&
+        element.get("rc-code") != "0") {
+        return std::string(element.get("migrate_source"));
+    }
+    for (const Xml& child : element.children) {
+        if (child.name != "lrm_resource" || child.get("id") == resource) {
+            if (std::string source = source_of_failed_migration(child, resource); !source.empty()) {
+                return source;
+            }
+        }
+    }
+    return {};
+}
+
 } // namespace
 
 const Xml* find_primitive(const Xml& cib, std::string_view resource) {
@@ -219,20 +235,19 @@ Result<Xml> hold_entries(const Xml& cib, const std::string& resource, std::int64
 }
 
 void see_held_vms(ClusterState& state, const Xml& cib) {
-    const auto is_migration = [](const FailedAction& each) {
-        return each.action == "migrate_to" && each.current;
-    };
+    const Xml* status = cib.child("status");
     for (auto& [id, resource] : state.resources) {
-        const auto failure = std::ranges::find_if(resource.failures, is_migration);
-        if (!resource.blocked || failure == resource.failures.end() ||
-            leases_in(cib, id, block_token(id)).empty()) {
+        if (!resource.blocked || status == nullptr || leases_in(cib, id, block_token(id)).empty()) {
+            continue;
+        }
+        const std::string source = source_of_failed_migration(*status, id);
+        if (source.empty()) {
             continue;
         }
         const auto hold = migration_hold(cib, id, 0);
-        resource.running = {{hold ? hold->host : failure->node}};
+        resource.running = {{hold ? hold->host : source}};
         resource.failed = resource.blocked = resource.migrating = false;
         resource.managed = true;
-        std::erase_if(resource.failures, is_migration);
         for (NodeState& node : state.nodes) {
             node.attributes.erase(fmt::format("fail-count-{}#migrate_to_0", id));
         }

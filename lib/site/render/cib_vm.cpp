@@ -60,8 +60,8 @@ Xml vm_resource(const Topology& topology, const Vm& vm, const Scores& scores) {
               {{"allow-migrate", "true"},
                {"resource-stickiness", std::to_string(scores.vm_stickiness)},
                {"migration-threshold", "3"},
-               // Counted from an operation's beginning, and a failed migrate_to has no fail count.
-               // Pacemaker ignores one that took longer, despite on-fail, and probes its source.
+               // Counted from an operation's beginning, unless there is a fail count. The agent
+               // sets one for a migration, which may take longer.
                {"failure-timeout", "600s"},
                {"priority", number(vm.priority)},
                {"site", vm.home}});

@@ -90,13 +90,16 @@ TEST_F(HeldVms, a_blocked_vm_counts_as_running_only_while_the_agent_holds_it) {
     rot.running = {{"rz1-a"}, {"rz1-b"}};
     rot.failed = rot.blocked = true;
     rot.managed = false;
-    rot.failures = {{.node = "rz1-b", .action = "migrate_to", .reason = "", .current = true}};
+    cluster.cib.ensure("status").add(
+        {"lrm_rsc_op",
+         {{"operation", "migrate_to"}, {"rc-code", "1"}, {"migrate_source", "rz1-b"}},
+         {}});
     site::see_held_vms(cluster.state, cluster.cib);
     EXPECT_TRUE(rot.blocked);
 
     hold(refused, true);
     site::see_held_vms(cluster.state, cluster.cib);
-    EXPECT_TRUE(rot.managed && !rot.blocked && !rot.failed && rot.failures.empty());
+    EXPECT_TRUE(rot.managed && !rot.blocked && !rot.failed);
     ASSERT_EQ(rot.running.size(), 1U);
     EXPECT_EQ(rot.running.front().node, "rz1-b");
 }

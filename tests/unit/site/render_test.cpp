@@ -216,7 +216,8 @@ TEST(RenderCib, lets_no_failure_expire_before_it_has_happened) {
                                         ? ""
                                         : value(*primitive, "meta_attributes", "failure-timeout");
         for (const Xml& operation : primitive->child("operations")->children) {
-            EXPECT_TRUE(expires.empty() ||
+            // PlannedMigrations.a_late_failure_does_not_expire_before_it_has_happened
+            EXPECT_TRUE(expires.empty() || operation.get("name") == "migrate_to" ||
                         seconds_of(expires) >= 2 * seconds_of(operation.get("timeout")))
                 << primitive->get("id") << " " << operation.get("name");
         }

@@ -20,7 +20,6 @@ protected:
 
     void record_failure() {
         record("a", "vm_rot", "migrate_to", "0", "1");
-        set_attribute("a", "fail-count-vm_rot#migrate_to_0", "1");
     }
 
     /// Runs the keeper to its end, and returns when it first had the guest probed or recovered.

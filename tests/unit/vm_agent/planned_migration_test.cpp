@@ -150,6 +150,20 @@ TEST_F(PlannedMigrations, an_on_fail_of_the_administrator_holds) {
     expect_recovered();
 }
 
+TEST_F(PlannedMigrations, a_late_failure_does_not_expire_before_it_has_happened) {
+    fail_transfers();
+    host.migration_takes = 11min;
+    expect_kept("connection reset");
+    EXPECT_TRUE(ran("--node=a --name=fail-count-vm_rot#migrate_to_0 --update=1"));
+
+    commands.clear();
+    set("CRM_meta_migrate_target", "c");
+    host.later(10min, [this] { host.daemon = testing::Daemon::down; });
+    expect_recovered();
+    EXPECT_TRUE(ran("--node=a --name=fail-count-vm_rot#migrate_to_0 --update=1"));
+    EXPECT_TRUE(ran("--name=last-failure-vm_rot#migrate_to_0"));
+}
+
 TEST_F(PlannedMigrations, a_timeout_names_its_remedy) {
     give(60s);
     host.migration_takes = 10min;
