@@ -30,6 +30,7 @@ struct VmLocations {
     MoveAttributes attributes{}; ///< those of this host that are maintained here
     bool online = false;         ///< and neither drained, unready nor settling
     bool in_flux = false;
+    std::set<std::string> too_large{}; ///< for the memory that is free on this host
 };
 
 Result<VmLocations> parse_vm_locations(std::string_view text, const std::string& node) {
@@ -74,6 +75,53 @@ Result<VmLocations> parse_vm_locations(std::string_view text, const std::string&
     return seen;
 }
 
+std::optional<std::int64_t> memory_utilization(const xml::Element& owner) {
+    for (const xml::Element& pair : owner.child("utilization").children("nvpair")) {
+        if (pair.attribute("name") == "hv_memory") {
+            return parse_integer(pair.attribute("value"), 0, INT32_MAX).value_or(0);
+        }
+    }
+    return {};
+}
+
+/// The VMs among those of PATTERN that are elsewhere, and for which NODE has no room. Pacemaker can
+/// let such a VM evict one that prefers this host too, and then the reverse, without end.
+Result<std::set<std::string>> vms_without_room(const std::string& node, const std::string& pattern,
+                                               VmLocations seen, process::CommandRunner& runner,
+                                               const Deadline& deadline) {
+    auto away = site::yielded_resources(pattern);
+    std::erase_if(away, [&](const std::string& vm) {
+        return seen.host_of[vm].empty() || seen.host_of[vm] == node;
+    });
+    std::set<std::string> found;
+    if (away.empty() || !seen.online) {
+        return found;
+    }
+    const std::string text = TRY(runner.run_ok(
+        {cibadmin::query(fmt::format("/cib/configuration/nodes/node[@uname='{}']"
+                                     "|/cib/configuration/resources/primitive[utilization]",
+                                     node)),
+         {},
+         {}},
+        deadline));
+    const auto document = TRY(xml::parse(text));
+    std::optional<std::int64_t> capacity;
+    std::int64_t used = 0;
+    std::map<std::string, std::int64_t> needs;
+    for (const xml::Element& each : xml::root_of(document).children()) {
+        if (each.is("node")) {
+            capacity = memory_utilization(each);
+        } else {
+            const std::string id = each.attribute("id");
+            needs[id] = memory_utilization(each).value_or(0);
+            used += seen.host_of[id] == node ? needs[id] : 0;
+        }
+    }
+    std::ranges::copy_if(away, std::inserter(found, found.end()),
+                         [&](const auto& vm) { return capacity && used + needs[vm] > *capacity; });
+    return found;
+}
+
 /// PATTERN lists the VMs that prefer this host.
 MoveAttributes wanted_move_attributes(const ManualMoves& moves, const std::string& pattern,
                                       VmLocations seen) {
@@ -88,7 +136,7 @@ MoveAttributes wanted_move_attributes(const ManualMoves& moves, const std::strin
         if (seen.site_of[host] == seen.site_of[moves.node] &&
             (moves.requested.contains(vm) || seen.attributes.contains(mark))) {
             wanted[mark] = moves.node;
-        } else {
+        } else if (!seen.too_large.contains(vm)) {
             settled = false;
         }
     }
@@ -181,13 +229,18 @@ Status update_manual_moves(ManualMoves& moves, MoveRound round, process::Command
                            {},
                            {}},
                           deadline));
-    const auto seen = TRY(parse_vm_locations(status, moves.node));
-    // A changed attribute aborts the transition, which can turn a migration into a restart.
+    auto seen = TRY(parse_vm_locations(status, moves.node));
+    seen.too_large = TRY(vms_without_room(moves.node, constraints.pattern, seen, runner, deadline));
+    const MoveAttributes wanted = wanted_move_attributes(moves, constraints.pattern, seen);
+    // A request counts until its VM has arrived. VMs that evict each other never stop migrating.
     moves.postponed = seen.in_flux;
     if (moves.postponed) {
-        return {};
+        const auto settled = wanted.find(std::string(site::settled_attribute));
+        return seen.too_large.empty() || settled == wanted.end() ||
+                       seen.attributes.contains(settled->first)
+                   ? Status()
+                   : attrd::NodeAttribute(settled->first, runner).set(settled->second, deadline);
     }
-    const MoveAttributes wanted = wanted_move_attributes(moves, constraints.pattern, seen);
     TRY(write_move_attributes(seen.attributes, wanted, runner, deadline));
     moves.requested.clear();
     moves.settled = wanted.contains(std::string(site::settled_attribute));

@@ -22,6 +22,8 @@ protected:
             process::Output output;
             if (words[0] == "crm_node") {
                 output.out = "a\n";
+            } else if (words.back().find("utilization") != std::string::npos) {
+                output.out = "<xpath-query>" + utilization + "</xpath-query>";
             } else if (words[0] == "cibadmin") {
                 output.out =
                     "<xpath-query><rsc_location id='twinsite-yield-a' rsc-pattern='^(vm_x)$'/>" +
@@ -44,6 +46,7 @@ protected:
     const std::string move = "<rsc_location id='cli-prefer-vm_x' rsc='vm_x'/>";
     const std::string away = "<resource id='vm_x'><node name='b'/></resource>";
     std::string attributes;
+    std::string utilization;
     testing::FakeClock clock;
     testing::FakeHost host{clock};
     ManualMoves moves{.node = "a"};
@@ -69,6 +72,23 @@ TEST_F(ManualMoveRounds, mark_only_a_ready_host_as_settled) {
     EXPECT_EQ(updates(MoveRound::full, "", ""), "");
     attributes = "<attribute name='twinsite-readiness' value='ready'/>";
     EXPECT_THAT(updates(MoveRound::full, "", ""), HasSubstr("twinsite-settled"));
+}
+
+TEST_F(ManualMoveRounds, let_no_vm_evict_another_from_a_full_host) {
+    const auto with_memory = [](const std::string& element, const std::string& id, int mib) {
+        return "<" + element + " id='" + id + "'><utilization><nvpair name='hv_memory' value='" +
+               std::to_string(mib) + "'/></utilization></" + element + ">";
+    };
+    const std::string vms =
+        with_memory("primitive", "vm_x", 16) + with_memory("primitive", "vm_y", 16);
+    const std::string leaving =
+        "<resource id='vm_y' pending='Migrating'><node name='a'/></resource>";
+    utilization = with_memory("node", "1", 31) + vms;
+    EXPECT_THAT(updates(MoveRound::full, "", away + leaving), HasSubstr("twinsite-settled"));
+    // There is room once the other has left, or on a larger host.
+    EXPECT_EQ(updates(MoveRound::full, "", away), "");
+    utilization = with_memory("node", "1", 32) + vms;
+    EXPECT_EQ(updates(MoveRound::full, "", away + leaving), "");
 }
 
 TEST_F(ManualMoveRounds, forget_a_request_that_moved_nothing) {
