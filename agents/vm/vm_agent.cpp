@@ -2,6 +2,7 @@
 
 #include "agents/vm/around_start.hpp"
 #include "agents/vm/checks.hpp"
+#include "agents/vm/cluster_view.hpp"
 #include "agents/vm/context.hpp"
 #include "agents/vm/evidence.hpp"
 #include "agents/vm/grants.hpp"
@@ -16,6 +17,20 @@
 namespace twinsite::vm {
 
 namespace {
+
+/// A cleanup erases this node's migrate_from. Once the probe has found the guest, Pacemaker 2.1.5
+/// takes the source's migrate_to for half a migration, and restarts the guest.
+void forget_finished_migrations(const Context& context) {
+    const auto finished = fmt::format(
+        "/cib/status//lrm_resource[@id='{}']/lrm_rsc_op[@operation='migrate_to'][@rc-code='0']"
+        "[@migrate_target='{}'][@call-id < "
+        "../lrm_rsc_op[@operation='stop'][@rc-code='0']/@call-id]",
+        context.request.resource(), context.request.node());
+    if (const Status deleted = delete_from_cib(context, finished); !deleted) {
+        log::warning("cannot remove the records of earlier migrations: {}",
+                     deleted.error().message);
+    }
+}
 
 /// Its storage, its disks and the guest's own health.
 ocf::Outcome look_closer(const Context& context, const Definition& definition,
@@ -98,6 +113,9 @@ ocf::Outcome VmAgent::monitor() {
     }
     if (other) {
         remember(context_, seen, context_.request.deadline);
+    }
+    if (context_.request.probe && context_.request.is_from_pacemaker() && !is_gone(seen)) {
+        forget_finished_migrations(context_);
     }
     // A probe only asks whether it runs. It resumes nothing either: that guest may be running
     // elsewhere by now, and its memory be older than its disks.

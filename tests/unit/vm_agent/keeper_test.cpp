@@ -18,9 +18,7 @@ protected:
         record_failure();
     }
 
-    void record_failure() {
-        record("a", "vm_rot", "migrate_to", "0", "1");
-    }
+    void record_failure() { record("a", "vm_rot", "migrate_to", "0", "1"); }
 
     /// Runs the keeper to its end, and returns when it first had the guest probed or recovered.
     Milliseconds keep(const std::string& task = "hold") {
@@ -49,6 +47,15 @@ TEST_F(Keeping, the_guest_is_probed_soon_and_the_hold_ends_with_the_back_off) {
     EXPECT_TRUE(ran(probe));
     EXPECT_GT(took, 25s);
     EXPECT_EQ(handover["b"], "");
+}
+
+TEST_F(Keeping, a_probe_that_finds_the_guest_removes_the_migration_that_brought_it) {
+    set("CRM_meta_interval", "10000");
+    perform("monitor");
+    EXPECT_FALSE(ran("--delete-all"));
+    set("CRM_meta_interval", "0");
+    perform("monitor");
+    EXPECT_TRUE(ran("[@migrate_target='a'][@call-id < ../lrm_rsc_op[@operation='stop']"));
 }
 
 TEST_F(Keeping, a_reload_supersedes_the_probe_once_the_monitor_runs) {

@@ -158,6 +158,7 @@ TEST_F(PlannedMigrations, a_late_failure_does_not_expire_before_it_has_happened)
 
     commands.clear();
     set("CRM_meta_migrate_target", "c");
+    planned = "<rsc_action action='migrate' resource='vm_rot' source='a' dest='c'/>";
     host.later(10min, [this] { host.daemon = testing::Daemon::down; });
     expect_recovered();
     EXPECT_TRUE(ran("--node=a --name=fail-count-vm_rot#migrate_to_0 --update=1"));
