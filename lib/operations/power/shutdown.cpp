@@ -1,6 +1,9 @@
 // Resources stop first, then Pacemaker on every node, and only then Corosync: a node that loses
 // quorum while Pacemaker runs may self-fence.
 #include "lib/operations/power/evacuation.hpp"
+#include "lib/operations/vms/interrupted_guests.hpp"
+#include "lib/operations/vms/migration_states.hpp"
+#include "lib/operations/vms/resource.hpp"
 
 #include <twinsite/base/text.hpp>
 #include <twinsite/operations/power.hpp>
@@ -118,9 +121,39 @@ struct Shutdown {
                                 cause.ends_with('.') ? "" : ".", startup_command()));
     }
 
+    /// Those of VMS whose migration has failed to every host that Pacemaker can use.
+    [[nodiscard]] Status restart_stranded(const Live& live, const Names& vms) const {
+        Names stranded;
+        for (const site::ResourceState* each : site::active_in(live.cib, live.state, vms)) {
+            const auto hold = current_hold(env, live.cib, *each);
+            if (!hold || !hold->insisted || !is_among(scope, hold->host)) {
+                continue;
+            }
+            if (!may_interrupt()) {
+                return fail(ErrorKind::conflict,
+                            fmt::format("{} Correct that or add --allow-restarts, and repeat the "
+                                        "command. To cancel the shutdown, run {}.",
+                                        hold_in_words(each->id, *hold), startup_command()));
+            }
+            stranded.push_back(each->id);
+        }
+        const auto release = [&](const HeldGuests& held) {
+            return edit_cib(env, [&](site::Xml& cib) {
+                held.release(cib);
+                return Status();
+            });
+        };
+        return stranded.empty() ? Status() : with_guests_shut_down(env, stranded, release);
+    }
+
     [[nodiscard]] Status move_away(const site::ShutdownStages& stages) const {
         TRY(evacuate(env, topology, scope, "shutdown", may_interrupt()));
-        TRY(wait_until_inactive(stages.vms));
+        const auto remaining = [&]() -> Result<std::string> {
+            const Live live = TRY(read_cluster(env));
+            TRY(restart_stranded(live, stages.vms));
+            return still_active(live, stages.vms);
+        };
+        TRY(wait_while(env, timeout(), remaining));
         return wait_until_settled(env, timeout());
     }
 
@@ -298,6 +331,9 @@ Result<Plan> steps_while_pacemaker_runs(const SharedShutdown& work, const Live& 
     } else {
         Names movements =
             TRY(preview_evacuation(env, work->topology, live, work->scope, work->may_interrupt()));
+        if (work->may_interrupt()) {
+            movements.emplace_back("a guest whose migration fails is restarted in the other site");
+        }
         result.add({.name = "evacuate " + name,
                     .effect = work->may_interrupt() ? Effect::destructive : Effect::change,
                     .details = std::move(movements),

@@ -9,6 +9,7 @@
 #include <twinsite/site/cib_values.hpp>
 #include <twinsite/site/drain.hpp>
 #include <twinsite/site/ids.hpp>
+#include <twinsite/site/migration_hold.hpp>
 #include <twinsite/site/power.hpp>
 #include <twinsite/site/render.hpp>
 
@@ -292,6 +293,40 @@ TEST(PowerOperations, a_guest_that_ignores_the_request_keeps_running_with_its_lu
         EXPECT_EQ(site::to_text(model.cluster.cib), before);
         EXPECT_TRUE(unfinished_operations(model.env).value().empty());
     }
+}
+
+TEST(PowerOperations, a_guest_whose_migration_fails_is_restarted_only_with_permission) {
+    PowerModel model;
+    const std::int64_t retry = model.env.unix_time_ms() / 1000 + 7200;
+    const site::MigrationHold hold{"rz1-b", {"rz2-b"}, retry, true, "rz2-b has no bridge br0"};
+    site::Xml entries = *site::hold_entries(model.cluster.cib, "vm_rot", retry, hold);
+    model.cluster.cib.ensure("configuration")
+        .ensure("resources")
+        .child_with_id("vm_rot")
+        ->add(entries.ensure("resources").ensure("primitive").ensure("meta_attributes"));
+    const auto was_shut_down = [&] {
+        return std::ranges::any_of(model.nodes.log, [](const std::string& line) {
+            return line.starts_with("rz1-b$ virsh shutdown") && line.ends_with("rot");
+        });
+    };
+    model.cluster.interpret = [&](const site::Xml& /*cib*/) {
+        site::ClusterState state = model.state_of(model.cluster.cib);
+        if (!was_shut_down()) {
+            state.resources["vm_rot"].running = {{"rz1-b"}};
+        } else if (site::to_text(*site::find_primitive(model.cluster.cib, "vm_rot"))
+                       .find("Stopped") != std::string::npos) {
+            state.resources["vm_rot"].running.clear();
+        }
+        return state;
+    };
+    model.stubborn = "rot";
+    EXPECT_THAT(model.run(ShutdownRequest{"rz1"}),
+                AllOf(HasSubstr("no bridge br0"), HasSubstr("--allow-restarts")));
+    EXPECT_FALSE(was_shut_down());
+    EXPECT_EQ(model.powered_off(), "");
+    EXPECT_EQ(model.run(ShutdownRequest{.site = "rz1", .force = true}), "");
+    EXPECT_TRUE(was_shut_down());
+    EXPECT_EQ(model.powered_off(), "rz1-a rz1-b");
 }
 
 TEST(PowerOperations, an_unsafe_shutdown_changes_nothing) {
