@@ -289,7 +289,8 @@ Journey depart_again(Script& script) {
 
 /// CHANGE aborts the transition too late for the migration to yield: the agent is stopped until
 /// libvirt has completed it.
-void abandon(Script& script, const Journey& journey, const std::string& change) {
+void abandon(Script& script, const Journey& journey, const std::string& change,
+             const std::function<void()>& after_switchover = {}) {
     const char* agent = "-f '[o]cf/resource.d/twinsite/vm migrate_to'";
     script.run(journey.source, fmt::format("pkill -STOP {}", agent));
     script.run(journey.target, change);
@@ -300,6 +301,9 @@ void abandon(Script& script, const Journey& journey, const std::string& change) 
                    ? ""
                    : "not yet";
     });
+    if (after_switchover) {
+        after_switchover();
+    }
     script.run(journey.source, fmt::format("pkill -CONT {}", agent));
     script.await(seconds(90), "it runs on the target", [&] {
         return script.stage().heard_on(journey.guest) == journey.target ? "" : "not yet";
@@ -356,6 +360,41 @@ EventResult abandoned_and_the_source_dies(Stage& stage) {
     return script.done();
 }
 
+EventResult abandoned_and_the_target_dies(Stage& stage) {
+    Script script(stage);
+    const Journey journey = depart_again(script);
+    abandon(script, journey, ban_target(journey));
+    script.must(script.lab().power(journey.target, "off"), "pull the plug");
+    await_fenced(script, journey.target, journey.source);
+    await_one_that_counts(script, journey, "one guest, and it counts");
+    await_settled(script, journey.source);
+    await_one_that_counts(script, journey, "one guest, when the cluster rests");
+    script.must(script.lab().power(journey.target, "on"), "put the plug back");
+    forget_and_go_home(script, journey, journey.source);
+    return script.done();
+}
+
+/// Before the switchover, and between it and the end of migrate_to.
+EventResult daemon_is_killed(Stage& stage) {
+    Script script(stage);
+    await_home(script, seconds(120));
+    const Journey journey = depart(script, node_of_first_site(stage.plan(), false),
+                                   node_of_first_site(stage.plan(), true));
+    const auto kill_daemons = [&] {
+        for (const std::string& node : {journey.source, journey.target}) {
+            script.await(seconds(30), "twinsited is killed on " + node, [&] {
+                return script.lab().on(node, "pkill -KILL -x twinsited") ? "" : "it is not running";
+            });
+        }
+    };
+    kill_daemons();
+    abandon(script, journey, "true", kill_daemons);
+    must_stay(script, journey);
+    forget_and_go_home(script, journey, journey.target);
+    script.must_not_restart({journey.guest});
+    return script.done();
+}
+
 /// Pacemaker leaves the target without a stop, and the machine stays up.
 EventResult abandoned_by_the_target(Stage& stage) {
     Script script(stage);
@@ -386,6 +425,15 @@ TEST(VmMigrationAbandoned, and_the_guest_is_to_stop) {
 TEST(VmMigrationAbandoned, and_the_source_dies) {
     play({"vm-abandoned-source", "the source dies between migrate_to and migrate_from",
           abandoned_and_the_source_dies});
+}
+
+TEST(VmMigrationAbandoned, and_the_target_dies) {
+    play({"vm-abandoned-power", "the target dies between migrate_to and migrate_from",
+          abandoned_and_the_target_dies});
+}
+
+TEST(VmMigrationCut, twinsited_is_killed) {
+    play({"vm-daemon", "twinsited is killed before and after a switchover", daemon_is_killed});
 }
 
 TEST(VmMigrationAbandoned, and_the_target_leaves_the_cluster) {

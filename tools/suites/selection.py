@@ -45,12 +45,12 @@ MINUTES = {name: minutes for minutes, names in {
     7: "unit quick_start storage_network_daemon policies",
     8: "one_writer systemd cold_start vip_takeover",
     10: "conformance takeover fencing storage_thin",
-    12: "mirror site_actions losses storage_thick target_moves volumes tpm_reservations datastore_images",
-    15: "host truth weekly vm_migration recovery",
-    20: "life_cycle load remote power xen vmware",
-    25: "isolation deploy disk_moves multipath fuzz",
-    30: "safety second_fault package campaign",
-    45: "arbitrated sanitize upgrade upgrade-release",
+    12: "mirror site_actions losses storage_thick target_moves volumes",
+    15: "host truth weekly vm_migration recovery tpm_reservations datastore_images",
+    20: "load remote power xen vmware",
+    25: "life_cycle isolation deploy disk_moves fuzz",
+    30: "safety second_fault multipath package campaign",
+    45: "planned_work arbitrated sanitize upgrade upgrade-release",
 }.items() for name in names.split()}
 UNKNOWN_MINUTES = 30
 

@@ -29,7 +29,8 @@ def migrations(lab: Lab) -> None:
     target = lab.layout.node("rz1-b")
     slow.set_unfit(target, True)
     try:
-        require("still running on rz1-a" in typed(lab, "twinsite vm migrate db --to", 1), "the failure is not explained")
+        wait_for("rz1-b to be unready", lambda: "twinsite-readiness-reason" in attributes(lab, "rz1-b"), 120)
+        require("br0" in typed(lab, "twinsite vm migrate db --to", 1), "the refusal is not explained")
     finally:
         slow.set_unfit(target, False)
     lab.hosts.wait_for_failback()
@@ -41,8 +42,8 @@ def migrations(lab: Lab) -> None:
     expect(lab, "running", "rz1-a")
 
 
-def attributes(lab: Lab) -> list[str | None]:
-    return [each.get("name") for each in lab.hosts.status().iterfind("node_attributes/node[@name='rz1-a']/attribute")]
+def attributes(lab: Lab, node: str = "rz1-a") -> list[str | None]:
+    return [each.get("name") for each in lab.hosts.status().iterfind(f"node_attributes/node[@name='{node}']/attribute")]
 
 
 def ignored_shutdown(lab: Lab) -> None:
