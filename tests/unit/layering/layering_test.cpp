@@ -84,6 +84,7 @@ const std::map<std::string_view, Names> site_headers{
       "manual_moves",
       "marks",
       "migration_hold",
+      "migration_timeout",
       "state",
       "storage_references",
       "times",
