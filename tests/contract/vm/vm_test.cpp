@@ -156,6 +156,7 @@ const std::map<std::string, std::vector<std::string>>& bad_values() {
         {"migrateuri", {"%n", "tcp://a b", "tcp://$(id)", "\xff"}},
         {"migrateport", no_number},
         {"migration_downtime", no_number},
+        {"migration_max_downtime", no_number},
         {"migration_speed", no_number},
         {"migration_connections", {"x", "0", "256", "-1"}},
         {"migration_compression", {"gzip", "XBZRLE", "mt,xbzrle"}},
