@@ -36,7 +36,8 @@ def neighbour(lab: Lab, node: Node) -> Node:
 
 
 def finding(lab: Lab, code: str, where: str) -> str:
-    return next((each["problem"] for each in lab.query("status")["findings"] if (each["code"], each["where"]) == (code, where)), "")
+    findings = lab.query("status")["findings"]
+    return next((each["problem"] for each in findings if (each["code"], each["where"]) == (code, where)), "")
 
 
 def await_finding(lab: Lab, code: str, where: str, text: str = "") -> None:
@@ -96,7 +97,8 @@ def event(lab: Lab, title: str, action: Callable[[], None], restarted: frozenset
             each.verify()
     restarts = {each.name: each.boots() - boots[each.name] for each in counters if each.boots() != boots[each.name]}
     stayed = [pause for name, pause in pauses.longest.items() if name not in restarted]
-    print(f"small guests: longest pause {max(pauses.longest.values()):.1f} s ({max(stayed, default=0):.1f} s without those restarted), "
+    print(f"small guests: longest pause {max(pauses.longest.values()):.1f} s "
+          f"({max(stayed, default=0):.1f} s without those restarted), "
           f"{sum(restarts.values())} restarts ({len(restarted - {GUEST})} required), no write lost", flush=True)
     require(restarts == dict.fromkeys(restarted - {GUEST}, 1), f"restarts: {restarts}, required: {sorted(restarted)}")
     return pauses.longest
@@ -259,7 +261,8 @@ def failing_standby(lab: Lab) -> None:
 
     def stay() -> None:
         lab.output("pkill -KILL -x twinsited; systemctl stop twinsited; ip rule add dport 49152-49215 prohibit", on=node)
-        require("still running" in lab.run(f"twinsite drain node {node.name} --yes --wait 600", status=1), "the cause is not named")
+        said = lab.run(f"twinsite drain node {node.name} --yes --wait 600", status=1)
+        require("still running" in said, "the cause is not named")
         for name in held:
             await_finding(lab, "vm-migration-waiting", f"vm_{name}", "still running")
 
