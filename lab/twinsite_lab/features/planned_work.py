@@ -113,14 +113,14 @@ def elect(lab: Lab, wanted: Node) -> None:
     if designated_controller(lab) is wanted:
         return
     others = [node for node in lab.layout.nodes.values() if node is not wanted]
-    lab.run("crm_attribute --name maintenance-mode --update true && crm_resource --wait")
+    lab.run("crm_attribute --name maintenance-mode --update true")
     for node in sorted(others, key=lambda node: node is lab.admin):
         lab.output("systemctl stop pacemaker", on=node)
     wait_for("the election", lambda: lab.output("crmadmin --dc_lookup --quiet 2>&1", on=wanted) == wanted.name, 120, interval=1)
     for node in others:
         lab.output("systemctl start pacemaker", on=node)
     lab.wait_for_nodes()
-    lab.run("crm_resource --wait && crm_attribute --name maintenance-mode --delete && crm_resource --wait")
+    lab.run("crm_attribute --name maintenance-mode --delete && crm_resource --wait")
     require(designated_controller(lab) is wanted, f"{wanted.name} did not become the DC")
 
 
@@ -137,7 +137,7 @@ def guests(lab: Lab) -> None:
 
 
 def failure_during_migration(lab: Lab, title: str, victim: Node) -> None:
-    target = neighbour(lab, host_of(lab, GUEST))
+    target = next(each for each in (neighbour(lab, host_of(lab, GUEST)), lab.node("rz2-b")) if each is not victim)
 
     def action() -> None:
         with slowly(lab):
@@ -183,8 +183,9 @@ def long_migration(lab: Lab) -> None:
 
 
 def controller_fails(lab: Lab) -> None:
-    elect(lab, lab.node("rz2-b"))
-    failure_during_migration(lab, "DC fails", lab.node("rz2-b"))
+    if designated_controller(lab) in (lab.admin, host_of(lab, GUEST)):
+        elect(lab, lab.node("rz2-b"))
+    failure_during_migration(lab, "DC fails", designated_controller(lab))
 
 
 def unfit_host(lab: Lab) -> None:

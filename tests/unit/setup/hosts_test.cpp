@@ -96,7 +96,7 @@ TEST_F(HostSetup, unattended_renewal_replaces_only_its_own_certificates_that_are
     const auto renewed = [&](std::int64_t days_left) {
         probe();
         std::vector<std::string> paths;
-        const std::int64_t then = now + (5 * 365 - days_left) * day;
+        const std::int64_t then = now + (std::int64_t{5} * 365 - days_left) * day;
         const auto steps = renewal_steps(topology, reports, authorities, false, then).value();
         for (const Step& step : steps) {
             for (const NodeFile& file : step.files) {
