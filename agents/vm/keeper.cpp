@@ -324,9 +324,9 @@ void Keeper::request_reload() const {
                     "[lrm_rsc_op[@operation='monitor'][@interval='0'][not(@op-restart-digest)]]"
                     "/lrm_rsc_op[@operation='monitor'][@interval='0'][@op-restart-digest]",
                     hold_.host, resource_);
-    static_cast<void>(run_pacemaker_tool(context_,
-                                         {"cibadmin", "--modify", "--xpath", probe, "--xml-pipe"},
-                                         "<lrm_rsc_op op-digest='twinsite-reload'/>"));
+    static_cast<void>(run_pacemaker_tool(
+        context_, {"cibadmin", "--modify", "--xpath", probe, "--xml-pipe"},
+        fmt::format("<lrm_rsc_op id='{}_last_0' op-digest='twinsite-reload'/>", resource_)));
 }
 
 /// Another migration can keep Pacemaker from starting the monitor.
