@@ -180,9 +180,10 @@ bool ReadinessWatch::turn(const LibvirtAnswers& answers) {
     }
     // A node without a state counts as ready, so one that joins must be noticed at once.
     if (clock_.now() >= due_ || !state_.published) {
-        due_ = clock_.now() + readiness_interval;
-        round_.emplace([state = state_, host = configuration_,
-                        silent = silent_libvirts(answers)]() -> Result<State> {
+        const auto silent = silent_libvirts(answers);
+        // The failback delay begins only with the first round that can judge the host.
+        due_ = clock_.now() + (silent ? readiness_interval : Milliseconds());
+        round_.emplace([state = state_, host = configuration_, silent]() -> Result<State> {
             return play_readiness_round(state, host.get(), silent);
         });
     }
