@@ -13,7 +13,7 @@ install(DIRECTORY ${PROJECT_SOURCE_DIR}/share/monitoring DESTINATION ${TWINSITE_
 install(DIRECTORY ${PROJECT_SOURCE_DIR}/share/systemd/ DESTINATION lib/systemd/system
         PATTERN 10-sandbox.conf EXCLUDE)
 install(DIRECTORY ${PROJECT_SOURCE_DIR}/share/systemd/pacemaker.service.d/
-        DESTINATION lib/systemd/system/pacemaker_remote.service.d PATTERN 60-twinsite-watchdog.conf EXCLUDE)
+        DESTINATION lib/systemd/system/pacemaker_remote.service.d PATTERN 60-* EXCLUDE)
 foreach(service load metrics site-map)
   install(FILES ${PROJECT_SOURCE_DIR}/share/systemd/10-sandbox.conf
           DESTINATION lib/systemd/system/twinsite-${service}.service.d)

@@ -1,4 +1,4 @@
-// Commands for other nodes and for the shell completion, and the hand-over to twinsite-lab.
+// Commands for other nodes, systemd and the shell completion, and the hand-over to twinsite-lab.
 #include "cli/frontend/output.hpp"
 
 #include <twinsite/config/topology_file.hpp>
@@ -6,6 +6,7 @@
 #include <twinsite/operations/cluster_requests.hpp>
 #include <twinsite/operations/history.hpp>
 #include <twinsite/operations/locks.hpp>
+#include <twinsite/operations/reboot.hpp>
 
 #include <fmt/format.h>
 
@@ -112,6 +113,10 @@ void add_internal_commands(Command& root) {
     root.command("unfinished", "").action = [](Context& context) -> Result<Exit> {
         print_json(TRY(describe_unfinished(context.env)));
         return Exit::fine;
+    };
+
+    root.command("before-reboot", "").action = [](Context& context) {
+        return operations::prepare_for_reboot(context.env).map([] { return Exit::fine; });
     };
 
     Command& copies = root.command("copies", "");

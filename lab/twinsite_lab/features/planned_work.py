@@ -239,7 +239,10 @@ def plan_changes(lab: Lab) -> None:
 
 
 def storage_host_reboots(lab: Lab) -> None:
+    """Only its own guests migrate."""
     node = lab.node("rz2-a")
+    bystanders = {each for other in lab.layout.nodes.values() if other is not node for each in instances.on_node(other)}
+    require(any(SMALL.get(each.guest) == node.site for each in bystanders), "no guest of its LUN is on another host")
 
     def action() -> None:
         before = lab.output("cat /proc/sys/kernel/random/boot_id", on=node)
@@ -250,6 +253,8 @@ def storage_host_reboots(lab: Lab) -> None:
             require(lab.hosts.location("target_rz2") is not node, "the LUN did not wait for the failback delay")
         come_to_rest(lab)
         require(lab.hosts.location("target_rz2") is node, "the LUN did not fail back")
+        moved = sorted(each.guest for each in bystanders if each not in instances.on_node(lab.node(each.node)))
+        require(not moved, f"these guests went there and back: {moved}")
 
     event(lab, "storage host reboots", action)
 

@@ -11,6 +11,7 @@
 #include <twinsite/operations/path_states.hpp>
 #include <twinsite/operations/runner.hpp>
 #include <twinsite/site/ids.hpp>
+#include <twinsite/site/reboot_stay.hpp>
 #include <twinsite/site/self_fencing.hpp>
 
 #include <fmt/format.h>
@@ -233,6 +234,26 @@ void add_migration_findings(Environment& env, const site::ClusterSnapshot& snaps
     }
 }
 
+/// A VM that waits for its storage host lacks no capacity.
+void explain_reboot_stays(const site::ClusterSnapshot& snapshot, StatusReport& report) {
+    for (const site::VmEntry& vm : report.map.vms) {
+        std::int64_t end = 0;
+        for (const std::string& lun : vm.vm->luns) {
+            end = std::max(end, site::reboot_stay_end(snapshot.cib, lun).value_or(0));
+        }
+        if (end <= snapshot.now || vm.place != site::Place::home) {
+            continue;
+        }
+        for (site::Finding& finding : report.findings) {
+            if (finding.code == "vm-and-lun-apart" && finding.where == site::vm_id(vm.vm->name)) {
+                finding.remedy = fmt::format("Its storage host was rebooted. The VM follows the "
+                                             "LUN unless that fails back within {} minutes.",
+                                             (end - snapshot.now + 59) / 60);
+            }
+        }
+    }
+}
+
 } // namespace
 
 Result<StatusReport> read_status(Environment& env, const site::Topology& topology, bool all_nodes) {
@@ -264,6 +285,7 @@ Result<StatusReport> read_status(Environment& env, const site::Topology& topolog
         add_watchdog_findings(env, topology, report);
     }
     add_migration_findings(env, snapshot, report);
+    explain_reboot_stays(snapshot, report);
     add_unfinished_findings(env, topology, report);
     site::sort_findings(report.findings);
     return report;

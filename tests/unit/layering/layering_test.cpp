@@ -97,7 +97,7 @@ const std::map<std::string_view, Names> site_headers{
       "xml"}},
     {"render", {"render"}},
     {"predict", {"capacity", "what_if"}},
-    {"status", {"paths", "site_map", "vm_list"}},
+    {"status", {"paths", "reboot_stay", "site_map", "vm_list"}},
     {"check", {"assessment", "check", "domain_check", "placement_rules", "self_fencing"}},
     {"change",
      {"addition", "change", "disk_move", "domain_edit", "drain", "go_live", "hardware_edit", "move",
