@@ -15,7 +15,11 @@ TEST_F(VmControl, starts_migrates_attaches_and_stops_on_two_hosts) {
                                             {}},
                                            Deadline::after(SystemClock(), std::chrono::minutes(6)));
     ASSERT_TRUE(done) << done.error().message;
-    EXPECT_TRUE(done->ok()) << done->out << done->err;
+    if (!done->ok()) { // the summary of a run shows only the first line
+        const std::size_t failed = done->out.rfind("\nline ");
+        ADD_FAILURE() << (failed == std::string::npos ? "" : done->out.substr(failed + 1))
+                      << done->out.substr(0, failed) << done->err;
+    }
 }
 
 } // namespace
