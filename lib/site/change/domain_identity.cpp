@@ -111,7 +111,30 @@ void renew_device(Xml& device, const FileRenamer& files) {
     } else if (device.name == "serial" || device.name == "console" || device.name == "parallel" ||
                device.name == "channel") {
         renew_character_device(device, files);
+    } else if (device.name == "audio") {
+        files.rename(&device, "path");
+    } else if (Xml* path = device.name == "pstore" ? device.child("path") : nullptr) {
+        path->text = files.renamed(path->text);
     }
+}
+
+/// Whether DEVICE holds something of its host that no second guest can have.
+bool is_exclusive(const Xml& device) {
+    const std::string_view type = device.get("type");
+    const Xml& backend = child_or_empty(device, "backend");
+    const Xml& source = child_or_empty(device.name == "rng" ? backend : device, "source");
+    if (device.name == "interface") {
+        return type == "hostdev" || type == "vdpa" || type == "server" || type == "udp" ||
+               source.get("mode") == "passthrough";
+    }
+    if (device.name == "redirdev" || device.name == "smartcard" || device.name == "rng") {
+        return source.get("mode") == "bind";
+    }
+    if (device.name == "input") {
+        return type == "evdev" || type == "passthrough";
+    }
+    return device.name == "hostdev" || device.name == "lease" ||
+           backend.get("type") == "passthrough" || source.child("path") != nullptr;
 }
 
 /// Keeps the first data disk, and no device that a guest owns exclusively.
@@ -119,10 +142,7 @@ void renew_devices(Xml& domain, const NewDomain& wanted, const FileRenamer& file
     std::vector<Xml> kept;
     bool has_disk = false;
     for (Xml& device : domain.ensure("devices").children) {
-        if (device.name == "hostdev" || device.get("type") == "hostdev" ||
-            child_or_empty(device, "backend").get("type") == "passthrough" ||
-            child_or_empty(device, "source").child("path") != nullptr ||
-            (is_data_disk(device) && has_disk)) {
+        if (is_exclusive(device) || (is_data_disk(device) && has_disk)) {
             continue;
         }
         if (is_data_disk(device)) {

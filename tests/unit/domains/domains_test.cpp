@@ -203,6 +203,34 @@ TEST_F(Domains, a_copy_shares_only_read_only_media) {
     }
 }
 
+TEST_F(Domains, a_copy_takes_no_port_file_or_host_device_of_its_model) {
+    for (const char* device :
+         {"<interface type='server'><source address='10.0.0.1' port='OLD'/></interface>",
+          "<interface type='udp'><source port='1'><local port='OLD'/></source></interface>",
+          "<interface type='vdpa'><source dev='OLD'/></interface>",
+          "<interface type='direct'><source dev='OLD' mode='passthrough'/></interface>",
+          "<redirdev type='tcp'><source mode='bind' service='OLD'/></redirdev>",
+          "<smartcard type='tcp'><source mode='bind' service='OLD'/></smartcard>",
+          "<rng><backend model='egd' type='tcp'><source mode='bind' "
+          "service='OLD'/></backend></rng>",
+          "<input type='evdev'><source dev='OLD'/></input>",
+          "<input type='passthrough'><source evdev='OLD'/></input>",
+          "<lease><key>OLD</key></lease>", "<audio type='file' path='/sound/OLD.wav'/>",
+          "<redirdev type='unix'><source mode='bind' path='/run/OLD.usb'/></redirdev>",
+          "<pstore><path>/var/OLD.erst</path></pstore>"}) {
+        EXPECT_THAT(like(domain_with(device, "<name>OLD</name>")), Not(HasSubstr("OLD"))) << device;
+    }
+    for (const char* device :
+         {"<interface type='client'><source port='KEPT'/></interface>",
+          "<interface type='mcast'><source port='KEPT'/></interface>",
+          "<interface type='direct'><source dev='KEPT' mode='bridge'/></interface>",
+          "<redirdev type='tcp'><source mode='connect' service='KEPT'/></redirdev>",
+          "<redirdev type='spicevmc' bus='KEPT'/>", "<input type='tablet' bus='KEPT'/>",
+          "<rng><backend model='random'>KEPT</backend></rng>"}) {
+        EXPECT_THAT(like(domain_with(device)), HasSubstr("KEPT")) << device;
+    }
+}
+
 TEST_F(Domains, a_resized_copy_does_not_contradict_itself) {
     const Xml model = domain_with("", "<vcpu>4</vcpu><cputune><vcpupin vcpu='3'/></cputune><cpu>"
                                       "<topology sockets='2' cores='2' threads='1'/><numa/></cpu>");
