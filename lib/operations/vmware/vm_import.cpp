@@ -1,6 +1,7 @@
 // `vm import`: convert into local files, which changes nothing in the cluster, and then run the
 // steps of `vm add` with those files as images.
 #include "lib/operations/core/records.hpp"
+#include "lib/operations/disks/datastore_images.hpp"
 #include "lib/operations/provision/stages.hpp"
 #include "lib/operations/vmware/source.hpp"
 
@@ -32,6 +33,7 @@ struct ImportJob {
     VmwareSource source; ///< its machine includes the changes that REQUEST asks for
     std::vector<std::string> bridges;
     ImportWorkspace workspace;
+    std::string first_disk; ///< "" without --lun
 };
 
 std::int64_t capacity_mib(const vmware::Disk& disk) {
@@ -70,8 +72,13 @@ Result<ImportJob> prepare_import(Environment& env, const ImportVmRequest& reques
     if (error) {
         return fail(error_from_errno(error.value(), "--work-dir " + one_line(request.work_dir)));
     }
+    std::string first_disk = with_default_image(TRY(load_topology(env)), request.lun, request.name);
+    if (!request.lun.empty() && first_disk == request.lun) {
+        first_disk += "/" + request.name;
+    }
     return ImportJob{request, std::move(source), std::move(bridges),
-                     ImportWorkspace(env, parent / ("twinsite-import-" + request.name), bytes)};
+                     ImportWorkspace(env, parent / ("twinsite-import-" + request.name), bytes),
+                     std::move(first_disk)};
 }
 
 void describe_import(Environment& env, const ImportJob& job) {
@@ -122,8 +129,8 @@ Result<AddVmRequest> addition_for(const ImportJob& job, bool converted) {
         drivers = TRY(vmware::drivers_of(machine, result.domain));
     }
     AddVmRequest add{.vm = {request.name, {}, {}}, .site = request.site};
-    if (!request.lun.empty()) {
-        add.vm.luns = {request.lun + "/" + request.name};
+    if (!job.first_disk.empty()) {
+        add.vm.luns = {job.first_disk};
     }
     add.memory_mib = machine.memory_mib;
     add.cpus = machine.cpus;

@@ -44,6 +44,22 @@ TEST(VmImport, an_ova_with_compressed_chunks_arrives_with_its_disks_and_network_
         refuses 'VM db already exists' vm/guest.ovf)sh");
 }
 
+TEST(VmImport, the_disks_can_go_to_a_datastore) {
+    expect_import_script(R"sh(
+        jq '.luns.blue |= (del(.target) | .datastore = true) | del(.vms.blau, .vms.cyan)' \
+            /etc/twinsite/topology.json >new.json
+        for each in /etc /nodes/*; do cp new.json $each/twinsite/topology.json; done
+        install -D /bin/true /usr/lib/ocf/resource.d/twinsite/nfs-mount
+        twinsite apply --yes --allow-restarts >out 2>&1
+        mount --mkdir -t tmpfs images /srv/twinsite/blue
+        printf '#!/bin/bash\nset -o pipefail; /usr/bin/stat "$@" | sed s/^tmpfs/nfs/\n' | install /dev/stdin /programs/stat
+        twinsite vm import db vm/guest.ovf --lun blue --no-convert --bridge br0 --work-dir work --yes >out 2>&1 ||
+            grep '"vm_db"' /cib.xml
+        qemu-img compare system.raw /srv/twinsite/blue/db.qcow2
+        qemu-img compare data.raw /srv/twinsite/blue/db-2.qcow2
+        domain_has '//disk/source[@file="/srv/twinsite/blue/db-2.qcow2"]')sh");
+}
+
 TEST(VmImport, a_damaged_source_changes_nothing) {
     expect_import_script(R"sh(
         cp /etc/twinsite/topology.json before
