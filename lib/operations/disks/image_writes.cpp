@@ -43,6 +43,19 @@ std::int64_t piece_bytes_for(const std::vector<ReplicaSpace>& replicas, bool is_
     return has_snapshot || is_rollback ? smallest_snapshot_chunk : smallest_thin_chunk;
 }
 
+backup::Image zero_image(std::string name, std::int64_t bytes) {
+    backup::Image image{std::move(name), bytes};
+    image.read = [size = image](std::int64_t block) {
+        return std::string(static_cast<std::size_t>(size.bytes_in(block)), '\0');
+    };
+    image.digest = [whole = image](std::int64_t block) -> Result<std::string> {
+        return whole.bytes_in(block) == backup::block_size
+                   ? backup::zero_block_digest()
+                   : backup::digest_of(TRY(whole.read(block)));
+    };
+    return image;
+}
+
 } // namespace
 
 Result<backup::Copy> replica_state(Session& node, const site::Lun& lun) {
@@ -99,6 +112,20 @@ Status ImageWrites::add(const backup::Image& image, const site::DomainDisk& disk
     write.estimates.assign(replicas.size(), {.written_bytes = image.bytes});
     writes_.push_back(std::move(write));
     return {};
+}
+
+Status ImageWrites::add_zeros_after(std::int64_t bytes, const NamedDisk& disk) {
+    if (!disk.file.empty()) {
+        return {};
+    }
+    const auto live = TRY(read_cluster(env_));
+    const std::string node = TRY(promoted_on(live.state, *disk.lun));
+    Session* promoted = TRY(nodes_.open(node));
+    const std::int64_t rest = TRY(size_of(*promoted, *disk.volume)) - bytes;
+    const std::string name = site::volume_name(*disk.lun, *disk.volume);
+    return rest <= 0 ? Status()
+                     : add(zero_image("zeros for the rest of " + name, rest),
+                           {{}, name, disk.lun, disk.volume, bytes, rest});
 }
 
 Status ImageWrites::add_file(const backup::Image& image, const site::DomainDisk& disk) {
@@ -222,6 +249,14 @@ Status ImageWrites::write() {
         }
     }
     return {};
+}
+
+Status erase_after(Environment& env, std::int64_t bytes, const NamedDisk& disk) {
+    NodeSessions nodes(env);
+    ImageWrites writes(nodes);
+    TRY(writes.add_zeros_after(bytes, disk));
+    TRY(writes.check_space());
+    return writes.write();
 }
 
 } // namespace twinsite::operations

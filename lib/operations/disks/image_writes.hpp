@@ -21,6 +21,9 @@ public:
     /// Error conflict: DISK is too small, or is not promoted anywhere.
     Status add(const backup::Image& image, const site::DomainDisk& disk,
                bool shares_volume = false);
+    /// Zeros for what follows the first BYTES of DISK, which its previous owner has written.
+    /// Nothing for an image file, whose size is that of its contents.
+    Status add_zeros_after(std::int64_t bytes, const NamedDisk& disk);
     /// For all images together. Reads them only if their full size would not fit.
     Status check_space();
     /// Stops before a pool is full.
@@ -45,5 +48,8 @@ private:
     std::vector<backup::Snapshot> sources_;
     std::vector<Write> writes_;
 };
+
+/// Writes those zeros alone.
+Status erase_after(Environment& env, std::int64_t bytes, const NamedDisk& disk);
 
 } // namespace twinsite::operations

@@ -358,6 +358,7 @@ Status Storage::fill(const std::vector<std::string>& volumes, const Images& imag
     for (std::size_t i = 0; i < images.size(); ++i) {
         const NamedDisk to = TRY(find_unused(env_, topology_, volumes[i]));
         TRY(writes.add(images[i], {{}, volumes[i], to.lun, to.volume, 0, 0, to.file}));
+        TRY(writes.add_zeros_after(images[i].bytes, to));
         disks.push_back(to);
     }
     if (!yes) {

@@ -64,7 +64,7 @@ public:
     /// rollback, the snapshots behind IMAGES.
     Status overwrite(const Subject& subject, const Images& images, bool yes,
                      const Snapshots& sources = {});
-    /// The same for VOLUMES, one for each image, that no VM uses.
+    /// The same for VOLUMES, one for each image, that no VM uses. Their rest is zeroed.
     Status fill(const std::vector<std::string>& volumes, const Images& images, bool yes);
 
 private:

@@ -84,6 +84,27 @@ std::vector<deploy::Step> guest_resizes(const site::Topology& topology, const Na
     return steps;
 }
 
+/// `move disk` makes one whenever the new volume is larger than the disk.
+void warn_of_single_slice(Environment& env, const site::Topology& topology, const NamedDisk& disk) {
+    std::vector<std::pair<const site::Vm*, site::DomainDisk>> users;
+    for (const site::Vm& vm : topology.vms) {
+        const auto domain = vm.uses(*disk.lun, *disk.volume) ? read_domain(vm) : site::Xml();
+        for (site::DomainDisk& each : site::domain_disks(topology, domain.value_or(site::Xml()))) {
+            if (each.volume == disk.volume) {
+                users.emplace_back(&vm, std::move(each));
+            }
+        }
+    }
+    if (users.size() == 1 && users.front().second.bytes > 0) {
+        const auto& [vm, slice] = users.front();
+        env.reporter.warning(fmt::format(
+            "warning: {} of {} is a slice of {}, and keeps its size. To grow it, stop the VM, {} "
+            "in {}, and run \"twinsite sync --yes\"",
+            slice.device, vm->name, slice.place,
+            slice.offset == 0 ? "remove <slices>" : "enlarge <slice>", vm->config));
+    }
+}
+
 Status grow_disk(Environment& env, const site::Topology& topology, const std::string& name) {
     const NamedDisk disk = TRY(find_disk(topology, name));
     Machines machines(env, topology);
@@ -179,6 +200,7 @@ Result<Plan> plan(Environment& env, const GrowRequest& request) {
         return fail(ErrorKind::conflict, fmt::format("{} has {} MiB, and cannot be shrunk",
                                                      request.name, old.volume->size_mib));
     }
+    warn_of_single_slice(env, topology, old);
     std::vector<std::string> path{"luns", old.lun->name, "size_mib"};
     if (!old.volume->name.empty()) {
         path.insert(path.end() - 1, {"volumes", old.volume->name});

@@ -1,6 +1,7 @@
 // `vm add`: check, create the volume, import the image, and only then define the VM. Until that
 // step, neither the topology nor the cluster has a VM that could start on a partial disk.
 #include "lib/operations/disks/datastore_images.hpp"
+#include "lib/operations/disks/image_writes.hpp"
 #include "lib/operations/provision/vm_design.hpp"
 
 #include <twinsite/base/text.hpp>
@@ -105,6 +106,9 @@ Status import_image(Environment& env, const VmDesign& design, const DesignedDisk
     TRY(set_import_marker(env, design, each, true));
     const bool is_zero = each.volume == DesignedDisk::Volume::to_create ||
                          TRY(discard_volume(env, design.storage.topology, disk));
+    if (!is_zero && each.volume == DesignedDisk::Volume::existing) {
+        TRY(erase_after(env, image.bytes, disk));
+    }
     TRY(is_zero ? Status() : check_space(env, disk, image.bytes));
     env.reporter.activity(env.node, "copy the image");
     return write_image(env, image, disk, vm, is_zero);

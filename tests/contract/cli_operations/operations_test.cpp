@@ -70,6 +70,50 @@ twinsite move disk blau --to red --dry-run 2>&1 | grep -o 'red_blau already exis
               "red/blau, a new volume\nred_blau already exists\n");
 }
 
+/// All volumes are one disk here: rot has its first MiB, and rosa nine.
+constexpr const char* volume_of_a_removed_vm = R"sh(
+eval "$(cd /files; python3 -Bc 'from commands import *
+print(THIN_HOSTS, DISK, MEMORY, STOP_ROT, REMOVE.format("rosa"), sep="\n")')"
+sed -i s/Vwi-aotz--/Vwi-aot---/ /files/thin-host # so that a discard proves nothing
+echo 18432 >/sys/block/drbd1/size
+fill() { yes payroll | dd of=/dev/drbd1 bs=1M seek=1 count=8 iflag=fullblock oflag=direct status=none; }
+left() { echo "$1: $(dd if=/dev/drbd1 bs=1M count=9 iflag=direct status=none | grep -ac payroll)"; }
+)sh";
+
+TEST_F(Operations, a_restore_or_clone_leaves_nothing_of_the_previous_owner) {
+    EXPECT_EQ(succeeds(std::string(volume_of_a_removed_vm) + R"sh(
+twinsite backup rot --to /tmp >&2
+fill; twinsite restore rot --from /tmp --to red/rosa --yes >&2; left restore
+fill; twinsite clone rot copy --to red/rosa --yes >&2 || grep -q vm_copy /cib.xml; left clone
+)sh"),
+              "restore: 0\nclone: 0\n");
+}
+
+TEST_F(Operations, an_import_leaves_nothing_of_the_previous_owner) {
+    EXPECT_EQ(succeeds(std::string(volume_of_a_removed_vm) + R"sh(
+/sbin/ip address add 10.77.2.101/32 dev lo
+mkdir -p /run/tgtd; setsid tgtd -f >/dev/null 2>&1 &
+target="--op new --mode target --tid 1 -T iqn.2026-11.com.example:red"
+timeout 30 sh -c "until tgtadm $target; do sleep 0.1; done"
+tgtadm --op new --mode logicalunit --tid 1 --lun 1 -b /dev/drbd1
+tgtadm --op bind --mode target --tid 1 -I ALL
+head -c 1049088 /dev/urandom >/image.raw
+fill; twinsite vm add new --like rot --lun red/rosa --image /image.raw --yes >&2 || grep -q vm_new /cib.xml
+cmp -n 1049088 /image.raw /dev/drbd1; left import
+)sh"),
+              "import: 0\n");
+}
+
+TEST_F(Operations, growing_a_volume_says_that_a_slice_keeps_its_size) {
+    const std::string said = succeeds(std::string(volume_of_a_removed_vm) + R"sh(
+twinsite volume grow red/rot --size 900M --dry-run 2>&1 | grep -c slice || true
+sed -i "s,</source>,<slices><slice type='storage' offset='0' size='524288'/></slices>&," /etc/twinsite/vm/rot.xml
+twinsite volume grow red/rot --size 900M --dry-run 2>&1
+)sh");
+    EXPECT_THAT(said, ::testing::StartsWith("0\n"));
+    EXPECT_THAT(said, HasSubstr("vda of rot is a slice of red/rot, and keeps its size"));
+}
+
 TEST_F(Operations, connections_are_reused_and_replaced_without_repeating_a_request) {
     EXPECT_EQ(succeeds(R"sh(
 mkdir /first; PATH=/first:$PATH
