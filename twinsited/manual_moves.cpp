@@ -47,8 +47,10 @@ Result<VmLocations> parse_vm_locations(std::string_view text, const std::string&
         seen.in_flux = seen.in_flux || resource.attribute("pending") == "Migrating" ||
                        (hosts.size() > 1 && resource.attribute("managed") == "true" &&
                         resource.attribute("failed") != "true");
-        if (!hosts.empty()) {
-            seen.host_of[resource.attribute("id")] = hosts.front().attribute("name");
+        // After an interrupted migration it is listed on both too, and may not have arrived here.
+        for (const xml::Element& each : hosts) {
+            std::string& host = seen.host_of[resource.attribute("id")];
+            host = host.empty() || host == node ? each.attribute("name") : host;
         }
     }
     for (const xml::Element& each : root.child("nodes").children("node")) {

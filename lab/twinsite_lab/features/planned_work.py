@@ -2,6 +2,7 @@
 
 import contextlib
 import functools
+import re
 import time
 from collections.abc import Callable, Iterator
 from xml.etree import ElementTree
@@ -55,7 +56,8 @@ def await_arrival(lab: Lab, guest: str, node: Node) -> None:
 
 
 def await_no_holds(lab: Lab) -> None:
-    wait_for("the waiting migrations to end", lambda: "twinsite.lease" not in lab.output("cibadmin -Q -o configuration"), 900)
+    held = re.compile(r"twinsite\.lease\.(hold|block)-")
+    wait_for("the waiting migrations to end", lambda: not held.search(lab.output("cibadmin -Q -o configuration")), 900)
     lab.hosts.settle()
 
 

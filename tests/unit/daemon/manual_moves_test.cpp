@@ -91,6 +91,13 @@ TEST_F(ManualMoveRounds, let_no_vm_evict_another_from_a_full_host) {
     EXPECT_EQ(updates(MoveRound::full, "", away + leaving), "");
 }
 
+TEST_F(ManualMoveRounds, do_not_take_an_interrupted_failback_for_an_arrival) {
+    EXPECT_EQ(updates(MoveRound::full, "",
+                      "<resource id='vm_x' failed='true' blocked='true'><node name='a'/>"
+                      "<node name='b'/></resource>"),
+              "");
+}
+
 TEST_F(ManualMoveRounds, forget_a_request_that_moved_nothing) {
     EXPECT_THAT(updates(MoveRound::full, move, "<resource id='vm_x'><node name='a'/></resource>"),
                 HasSubstr("twinsite-settled"));
