@@ -211,8 +211,7 @@ TEST_F(Domains, a_copy_takes_no_port_file_or_host_device_of_its_model) {
           "<interface type='direct'><source dev='OLD' mode='passthrough'/></interface>",
           "<redirdev type='tcp'><source mode='bind' service='OLD'/></redirdev>",
           "<smartcard type='tcp'><source mode='bind' service='OLD'/></smartcard>",
-          "<rng><backend model='egd' type='tcp'><source mode='bind' "
-          "service='OLD'/></backend></rng>",
+          "<rng><backend type='tcp'><source mode='bind' service='OLD'/></backend></rng>",
           "<input type='evdev'><source dev='OLD'/></input>",
           "<input type='passthrough'><source evdev='OLD'/></input>",
           "<lease><key>OLD</key></lease>", "<audio type='file' path='/sound/OLD.wav'/>",

@@ -190,6 +190,7 @@ TEST(FirmwareVolumes, a_copy_of_a_vm_gets_its_own) {
 TEST(FirmwareVolumes, a_clone_gets_the_variables_but_not_the_tpm) {
     FirmwareHosts hosts("3");
     ASSERT_FALSE(hosts.execute(make_operation("volume", AddVolumeRequest{"red/v2", 8})).error);
+    resize_file(hosts.env.root / "2", 4U << 20U); // the size that the hosts report
     hosts.start_uefi_guest();
     firmware::MemoryVolume original;
     ASSERT_TRUE(firmware::store(original, firmware::Part::variables, "boot entries"));
