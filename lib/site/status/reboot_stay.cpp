@@ -34,6 +34,32 @@ bool will_fail_over(const LunEntry& lun, const std::string& node) {
            });
 }
 
+/// Whether the other hosts of SITE have room for its VMs and for those on NODE, however Pacemaker
+/// packs them. Otherwise VMs that all want to stay would evict each other without end.
+bool has_room_without(const SiteMap& map, const std::string& site, const std::string& node) {
+    std::int64_t needed = 0;
+    std::int64_t largest = 0;
+    for (const VmEntry& vm : map.vms) {
+        if (vm.node == node || (vm.vm->home == site && vm.place != Place::home && !vm.disabled)) {
+            needed += vm.vm->memory_mib;
+            largest = std::max(largest, vm.vm->memory_mib);
+        }
+    }
+    std::int64_t room = largest; // less than one VM is wasted on each host but the last
+    for (const NodeEntry& host : map.nodes) {
+        if (host.node->compute && host.node->site == site && host.node->name != node &&
+            host.state == "online" && !host.planned) {
+            const std::int64_t free =
+                host.node->memory_mib - host.node->reserve_mib - host.used_mib;
+            room += std::max<std::int64_t>(free, 0) - largest;
+            if (room >= needed) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
 /// Gives the home site as much as the colocation gives the LUN's site.
 Xml stay_constraint(const Lun& lun, const std::vector<std::string>& vms, const Lease& lease) {
     Xml rule = lease.rule(lun.name);
@@ -62,7 +88,7 @@ std::vector<std::string> add_reboot_stays(Xml& cib, const Topology& topology, co
                 vms.push_back(vm_id(vm.name));
             }
         }
-        if (!vms.empty() && will_fail_over(entry, node)) {
+        if (!vms.empty() && will_fail_over(entry, node) && has_room_without(map, lun.home, node)) {
             Xml& constraints = cib.ensure("configuration").ensure("constraints");
             std::erase_if(constraints.children,
                           [&](const Xml& each) { return each.get("id") == stay_id(lun.name); });

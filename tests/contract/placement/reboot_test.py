@@ -83,6 +83,17 @@ class Reboot(unittest.TestCase):
                 self.stop_pacemaker()
                 self.assertEqual((self.sites(), self.stays()), ({"rz2"}, []))
 
+    def test_vms_do_not_stay_in_a_site_that_is_too_full_for_them(self) -> None:
+        topology = two_sites(2, 8192, failback_delay=120)
+        for site in topology["sites"]:
+            add_lun(topology, site, site)
+            for index in range(6):
+                topology["vms"][f"{site}v{index}"] = {"home": site, "luns": [site], "memory_mib": 2048}
+        self.cluster = Cluster(topology)
+        self.cluster.rest()
+        self.stop_pacemaker()
+        self.assertEqual((len(self.cluster.vms()), self.stays()), (12, []))
+
     def test_a_compute_host_changes_nothing(self) -> None:
         self.start()
         self.stop_pacemaker(node="rz1-b")
