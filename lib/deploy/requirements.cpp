@@ -2,6 +2,7 @@
 
 #include <twinsite/base/text.hpp>
 #include <twinsite/deploy/requirements.hpp>
+#include <twinsite/domain/source.hpp>
 
 #include <fmt/format.h>
 
@@ -67,15 +68,15 @@ public:
             return;
         }
         for (const site::Xml& device : devices->children) {
-            const site::Xml* source = device.child("source");
-            if (source == nullptr) {
+            const domain::Source source = domain::source_of(device);
+            if (!source.present) {
                 continue;
             }
             if (device.name == "interface" && device.get("type") == "bridge") {
-                interface(subject, source->get("bridge"), true);
+                interface(subject, domain::uplink_of(device).bridge, true);
             } else if (device.name == "interface" && device.get("type") == "direct") {
-                interface(subject, source->get("dev"), false);
-            } else if (source->get("protocol") == "iscsi" && host_.lacks_qemu_iscsi) {
+                interface(subject, domain::uplink_of(device).device, false);
+            } else if (source.is_iscsi() && host_.lacks_qemu_iscsi) {
                 add(subject, Verdict::error,
                     "QEMU has no iSCSI driver: install the package qemu-block-extra");
             }

@@ -5,5 +5,5 @@ twinsite_library(firmware_record SOURCES record.cpp swtpm.cpp LINK twinsite_base
 twinsite_library(
   firmware
   SOURCES attachment.cpp writer.cpp
-  LINK twinsite_firmware_record twinsite_initiator twinsite_log twinsite_xml Threads::Threads
+  LINK twinsite_firmware_record twinsite_initiator twinsite_log twinsite_domain twinsite_xml Threads::Threads
   PRIVATE PkgConfig::nettle)

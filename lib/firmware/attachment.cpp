@@ -1,5 +1,6 @@
 #include <twinsite/base/file.hpp>
 #include <twinsite/base/text.hpp>
+#include <twinsite/domain/source.hpp>
 #include <twinsite/firmware/attachment.hpp>
 #include <twinsite/initiator/connection.hpp>
 #include <twinsite/xml/firmware_disk.hpp>
@@ -104,26 +105,22 @@ Result<std::string> libvirt_secret(const std::filesystem::path& directory,
     return fail(ErrorKind::invalid_config, "libvirt has no persistent secret " + printable(name));
 }
 
-Status read_iscsi_source(const xml::Element& source, Attachment& attachment) {
-    const auto name = split(source.attribute("name"), "/");
-    const std::string host = source.child("host").attribute("name");
-    const std::string port = source.child("host").attribute("port");
-    const auto lun = parse_integer(name.size() == 2 ? name[1] : "0", 0, UINT16_MAX);
-    if (source.attribute("protocol") != "iscsi" || name.empty() || name.size() > 2 ||
-        host.empty() || !lun) {
+Status read_iscsi_source(const domain::Source& source, Attachment& attachment) {
+    const auto [host, port, socket] = source.server();
+    const std::int64_t lun = source.lun().value_or(INT64_MAX);
+    if (!source.is_iscsi() || source.iqn().empty() || host.empty() || lun > UINT16_MAX) {
         return fail(ErrorKind::invalid_config,
                     "the firmware volume must be a block device, a file or an iSCSI LUN");
     }
-    const std::string given = source.child("initiator").child("iqn").attribute("name");
-    attachment.login = {
-        .portal = (host.find(':') == std::string::npos ? host : "[" + host + "]") + ":" +
-                  (port.empty() ? "3260" : port),
-        .target = name[0],
-        .lun = static_cast<int>(*lun),
-        .initiator = given.empty() ? initiator::qemu_default_name(attachment.uuid, "") : given,
-        .incoming = {source.child("auth").attribute("username"), ""}};
-    const xml::Element secret = source.child("auth").child("secret");
-    attachment.secret = secret.attribute("uuid") + secret.attribute("usage");
+    attachment.login = {.portal = (host.find(':') == std::string::npos ? host : "[" + host + "]") +
+                                  ":" + (port.empty() ? "3260" : port),
+                        .target = source.iqn(),
+                        .lun = static_cast<int>(lun),
+                        .initiator = source.initiator.empty()
+                                         ? initiator::qemu_default_name(attachment.uuid, "")
+                                         : source.initiator,
+                        .incoming = {source.user, ""}};
+    attachment.secret = source.secret;
     return {};
 }
 
@@ -140,14 +137,15 @@ Result<Attachment> parse_attachment(std::string_view domain_xml) {
     if (!domain.child("metadata").child("state", firmware_state::namespace_uri)) {
         return fail(ErrorKind::not_found, "the domain has no firmware volume");
     }
-    const xml::Element source = xml::firmware_disk(domain).child("source");
+    const xml::Element disk = xml::firmware_disk(domain);
+    const domain::Source source = domain::source_of(disk);
     Attachment attachment{domain.child("name").text(), domain.child("uuid").text(),
-                          source.attribute("dev") + source.attribute("file")};
+                          source.device + source.file};
     if (attachment.uuid.size() != 36 ||
         attachment.uuid.find_first_not_of("0123456789abcdef-") != std::string::npos) {
         return fail(ErrorKind::invalid_config, "the domain has no UUID in canonical form");
     }
-    if (source.child("slices")) {
+    if (source.sliced) {
         return fail(ErrorKind::invalid_config, "the firmware volume cannot be a slice");
     }
     TRY(attachment.path.empty() ? read_iscsi_source(source, attachment) : Status());
@@ -155,24 +153,25 @@ Result<Attachment> parse_attachment(std::string_view domain_xml) {
         attachment.uses_swtpm |= tpm.child("backend").attribute("type") == "emulator";
     }
     attachment.xml = fmt::format(
-        "<domain>{}<metadata><f:state xmlns:f='{}'><disk>{}</disk></f:state></metadata></domain>",
-        domain.child("uuid").dump(), firmware_state::namespace_uri, source.dump());
+        "<domain>{}<metadata><f:state xmlns:f='{}'><disk>{}{}</disk></f:state></metadata></domain>",
+        domain.child("uuid").dump(), firmware_state::namespace_uri,
+        domain::source_element(disk).dump(), disk.child("auth").dump());
     return attachment;
 }
 
 Status check_state_paths(std::string_view domain_xml) {
     const auto document = TRY(xml::parse(domain_xml));
     const xml::Element domain = xml::root_of(document);
-    const xml::Element nvram = domain.child("os").child("nvram");
+
     const std::string expected =
         firmware_state::directory(domain.child("uuid").text()) + firmware_state::variables_file;
-    if (nvram.text() + nvram.child("source").attribute("file") != expected) {
+    if (domain::nvram_file(domain) != expected) {
         return fail(ErrorKind::invalid_config, "<nvram> must be " + expected);
     }
     for (const xml::Element& tpm : domain.child("devices").children("tpm")) {
         const xml::Element backend = tpm.child("backend");
         if (backend.attribute("type") == "emulator" &&
-            (backend.attribute("version") != "2.0" || backend.child("source"))) {
+            (backend.attribute("version") != "2.0" || domain::source_of(backend).present)) {
             return fail(ErrorKind::invalid_config,
                         "the TPM must have version='2.0' and no <source>");
         }

@@ -9,4 +9,4 @@ twinsite_library(
           store.cpp
   LINK twinsite_base twinsite_initiator twinsite_log Threads::Threads
   PRIVATE PkgConfig::nettle nlohmann_json::nlohmann_json)
-twinsite_library(grant SOURCES domain.cpp LINK twinsite_grant_service twinsite_xml)
+twinsite_library(grant SOURCES domain.cpp LINK twinsite_domain twinsite_grant_service twinsite_xml)

@@ -1,6 +1,7 @@
 #include "lib/grant/rules.hpp"
 
 #include <twinsite/base/text.hpp>
+#include <twinsite/domain/references.hpp>
 #include <twinsite/grant/domain.hpp>
 #include <twinsite/initiator/connection.hpp>
 #include <twinsite/xml/document.hpp>
@@ -14,10 +15,7 @@ namespace twinsite::grant {
 
 namespace {
 
-struct IscsiSource {
-    xml::Element element;
-    Access access = Access::exclusive;
-};
+using IscsiSource = domain::Reference<xml::Element>;
 
 /// A Holding with the <source> of each of its grants.
 struct Attachment {
@@ -30,77 +28,49 @@ xml::Element domain_in(const xml::Document& document) {
     return root.is("domstatus") ? root.child("domain") : root;
 }
 
-std::string initiator_of(const xml::Element& source) {
-    return to_lower(source.child("initiator").child("iqn").attribute("name"));
-}
-
-Access access_of(const xml::Element& device) {
-    if (device.child("readonly") || device.child("transient") ||
-        device.attribute("device") == "cdrom") {
-        return Access::read;
-    }
-    return device.child("shareable") ? Access::shared : Access::exclusive;
-}
-
-/// ROOT is a domain or one device: a disk, a SCSI host device or the firmware variables.
+/// ROOT is a domain or one device.
 std::vector<IscsiSource> iscsi_sources(const xml::Element& root) {
-    std::vector<xml::Element> devices = root.child("devices").children();
-    devices.insert(devices.end(),
-                   {root, root.child("os").child("nvram"), xml::firmware_disk(root)});
-    std::vector<IscsiSource> sources;
-    for (const xml::Element& device : devices) {
-        Access access = access_of(device);
-        for (xml::Element layer = device; layer; layer = layer.child("backingStore")) {
-            if (layer.child("source").attribute("protocol") == "iscsi") {
-                sources.push_back({layer.child("source"), access});
-            }
-            access = Access::read;
-        }
-    }
+    auto sources = domain::references_of(root, xml::firmware_disk(root));
+    std::erase_if(sources,
+                  [](const IscsiSource& each) { return !each.source.is_iscsi() || each.is_copy; });
     return sources;
 }
 
-Result<std::uint64_t> source_number(std::string_view text) {
-    return static_cast<std::uint64_t>(TRY(parse_integer(trim(text), 0, INT64_MAX)));
-}
-
-Result<Claim> claim_of(const IscsiSource& source, std::string_view lun) {
-    Claim claim{.lun = TRY(source_number(lun)), .access = source.access};
-    for (const xml::Element& slice : source.element.child("slices").children("slice")) {
-        if (slice.attribute("type") == "storage") {
-            claim.offset = TRY(source_number(slice.attribute("offset")));
-            claim.size = TRY(source_number(slice.attribute("size")));
-        }
-    }
-    return claim;
+Result<Claim> claim_of(const IscsiSource& disk) {
+    const std::int64_t lun = TRY(disk.source.lun());
+    const domain::Slice slice = TRY(disk.source.slice());
+    return Claim{static_cast<std::uint64_t>(lun),
+                 disk.access == domain::Access::read     ? Access::read
+                 : disk.access == domain::Access::shared ? Access::shared
+                                                         : Access::exclusive,
+                 static_cast<std::uint64_t>(slice.offset), static_cast<std::uint64_t>(slice.bytes)};
 }
 
 /// One per target, even if disks use different portals: a second acquire would revoke the first.
 Result<std::vector<Attachment>> attachments_of(const xml::Element& root, const std::string& owner,
                                                const Targets& targets, bool unlisted_too) {
     std::map<std::string, Attachment> by_target;
-    for (const IscsiSource& source : iscsi_sources(root)) {
-        const std::string name = source.element.attribute("name");
-        const std::string iqn = name.substr(0, name.find('/'));
-        std::string login = initiator_of(source.element);
+    for (const IscsiSource& disk : iscsi_sources(root)) {
+        const std::string iqn = disk.source.iqn();
+        std::string login = to_lower(disk.source.initiator);
         const auto target = targets.find(iqn);
         if (target == targets.end() && !(unlisted_too && login.starts_with(name_prefix))) {
             continue;
         }
-        const auto claim = claim_of(source, name == iqn ? "0" : name.substr(iqn.size() + 1));
+        const auto claim = claim_of(disk);
         if (!claim) {
-            return fail(claim.error().in("disk " + printable(name)));
+            return fail(claim.error().in("disk " + printable(disk.source.name)));
         }
         if (login.empty()) {
             login = to_lower(initiator::qemu_default_name(root.child("uuid").text(), owner));
         }
         Attachment& attachment = by_target[iqn];
         if (attachment.sources.empty()) {
-            attachment.holding.endpoint = {source.element.child("host").attribute("name"), iqn,
+            attachment.holding.endpoint = {disk.source.server().name, iqn,
                                            target == targets.end() ? default_port : target->second};
         }
         attachment.holding.grants.push_back({owner, *claim, std::move(login)});
-        attachment.sources.push_back(source.element);
+        attachment.sources.push_back(disk.element);
     }
     std::vector<Attachment> all;
     all.reserve(by_target.size());
@@ -203,9 +173,9 @@ Result<std::string> without_issued_names(std::string_view xml) {
         return std::string(xml);
     }
     const auto document = TRY(xml::parse(xml));
-    for (const IscsiSource& source : iscsi_sources(domain_in(document))) {
-        if (initiator_of(source.element).starts_with(name_prefix)) {
-            source.element.child("initiator").remove();
+    for (const IscsiSource& disk : iscsi_sources(domain_in(document))) {
+        if (to_lower(disk.source.initiator).starts_with(name_prefix)) {
+            disk.element.child("initiator").remove();
         }
     }
     return xml::root_of(document).dump() + "\n";

@@ -1,6 +1,7 @@
 #include "lib/hypervisor/resource_mark.hpp"
 
 #include <twinsite/base/text.hpp>
+#include <twinsite/domain/source.hpp>
 #include <twinsite/hypervisor/definition.hpp>
 #include <twinsite/initiator/connection.hpp>
 #include <twinsite/xml/firmware_disk.hpp>
@@ -56,11 +57,6 @@ Result<std::string> read_uuid(const xml::Element& domain) {
     return digits;
 }
 
-std::uint64_t number(const std::string& text, std::uint64_t otherwise) {
-    const auto value = parse_integer(text, 0, INT64_MAX);
-    return value ? static_cast<std::uint64_t>(*value) : otherwise;
-}
-
 /// Zero when there is no <memory>: containers may have none.
 Result<std::uint64_t> read_memory_kib(const xml::Element& domain) {
     const xml::Element memory = domain.child("memory");
@@ -74,53 +70,53 @@ Result<std::uint64_t> read_memory_kib(const xml::Element& domain) {
     return *bytes / 1024;
 }
 
-DiskKind disk_kind(const std::string& type, const std::string& protocol) {
-    if (type == "network") {
-        return protocol == "iscsi" ? DiskKind::iscsi : DiskKind::network;
+DiskKind disk_kind(const domain::Source& source) {
+    if (source.type == "network") {
+        return source.is_iscsi() ? DiskKind::iscsi : DiskKind::network;
     }
-    if (type == "file") {
+    if (source.type == "file") {
         return DiskKind::file;
     }
-    if (type == "block") {
+    if (source.type == "block") {
         return DiskKind::block;
     }
-    return type == "volume" ? DiskKind::volume : DiskKind::other;
+    return source.type == "volume" ? DiskKind::volume : DiskKind::other;
 }
 
-std::vector<Host> read_hosts(const xml::Element& source) {
+std::vector<Host> read_hosts(const domain::Source& source) {
     std::vector<Host> hosts;
-    for (const xml::Element& host : source.children("host")) {
-        const auto port = parse_integer(host.attribute("port"), 1, 65535);
-        if (const std::string name = host.attribute("name"); !name.empty()) {
-            hosts.push_back({name, static_cast<std::uint16_t>(port.value_or(0))});
+    for (const domain::Server& host : source.servers) {
+        const auto port = parse_integer(host.port, 1, 65535);
+        if (!host.name.empty()) {
+            hosts.push_back({host.name, static_cast<std::uint16_t>(port.value_or(0))});
         }
     }
     return hosts;
 }
 
 /// Servers behind different sockets may well export the same name.
-std::string network_name(const xml::Element& source) {
-    const std::string socket = source.child("host").attribute("socket");
-    return source.attribute("name") + (socket.empty() ? "" : "@" + socket);
+std::string network_name(const domain::Source& source) {
+    const std::string socket = source.server().socket;
+    return source.name + (socket.empty() ? "" : "@" + socket);
 }
 
-std::string source_name(DiskKind kind, const xml::Element& source) {
-    switch (kind) {
+std::string source_name(const domain::Source& source) {
+    switch (disk_kind(source)) {
     case DiskKind::iscsi:
     case DiskKind::network:
         return network_name(source);
     case DiskKind::file:
-        return source.attribute("file");
+        return source.file;
     case DiskKind::block:
-        return source.attribute("dev");
+        return source.device;
     case DiskKind::volume:
-        return source.attribute("volume").empty()
-                   ? std::string()
-                   : fmt::format("{}/{}", source.attribute("pool"), source.attribute("volume"));
+        return source.volume.empty() ? std::string()
+                                     : fmt::format("{}/{}", source.pool, source.volume);
     case DiskKind::other:
-        for (const char* place : {"path", "dev", "dir", "namespace"}) {
-            if (std::string name = source.attribute(place); !name.empty()) {
-                return name;
+        for (const std::string* place :
+             {&source.socket, &source.device, &source.directory, &source.nvme_namespace}) {
+            if (!place->empty()) {
+                return *place;
             }
         }
         return {};
@@ -128,49 +124,32 @@ std::string source_name(DiskKind kind, const xml::Element& source) {
     return {};
 }
 
-/// The chain below a disk's source. Each level is nested in the one above it.
-std::vector<std::string> read_backing(const xml::Element& disk) {
-    std::vector<std::string> chain;
-    for (xml::Element store = disk.child("backingStore"); store;
-         store = store.child("backingStore")) {
-        const xml::Element source = store.child("source");
-        const DiskKind kind = disk_kind(store.attribute("type"), source.attribute("protocol"));
-        if (std::string name = source_name(kind, source); !name.empty()) {
-            chain.push_back(std::move(name));
-        }
-    }
-    return chain;
-}
-
 Disk read_disk(const xml::Element& element) {
-    const xml::Element source = element.child("source");
-    const std::string protocol = source.attribute("protocol");
+    const domain::Source source = domain::source_of(element);
     const std::string device = element.attribute("device");
-    Disk disk{.kind = disk_kind(element.attribute("type"), protocol),
+    Disk disk{.kind = disk_kind(source),
               .target = element.child("target").attribute("dev"),
-              .protocol = protocol,
+              .protocol = source.protocol,
               .removable = device == "cdrom" || device == "floppy",
               .transient = static_cast<bool>(element.child("transient"))};
-    disk.source = source_name(disk.kind, source);
+    disk.source = source_name(source);
     disk.hosts = read_hosts(source);
     // An empty drive is written with an empty source, or with none; libvirt takes both.
     if (disk.source.empty() && disk.hosts.empty()) {
         disk.kind = DiskKind::other;
         return disk;
     }
-    disk.backing = read_backing(element);
-    disk.initiator = source.child("initiator").child("iqn").attribute("name");
-    disk.authenticated = source.child("auth") || element.child("auth");
-    disk.optional = source.attribute("startupPolicy") == "optional" ||
-                    source.attribute("startupPolicy") == "requisite";
+    std::ranges::transform(domain::backing_chain(element), std::back_inserter(disk.backing),
+                           source_name);
+    std::erase(disk.backing, "");
+    disk.initiator = source.initiator;
+    disk.authenticated = source.authenticated;
+    disk.optional = source.startup_policy == "optional" || source.startup_policy == "requisite";
     disk.read_only = element.child("readonly") || device == "cdrom";
     disk.shareable = static_cast<bool>(element.child("shareable"));
-    for (const xml::Element& slice : source.child("slices").children("slice")) {
-        if (slice.attribute("type") == "storage") {
-            disk.slice_offset = number(slice.attribute("offset"), 0);
-            disk.slice_size = number(slice.attribute("size"), 0);
-        }
-    }
+    const domain::Slice slice = source.slice().value_or(domain::Slice());
+    disk.slice_offset = static_cast<std::uint64_t>(slice.offset);
+    disk.slice_size = static_cast<std::uint64_t>(slice.bytes);
     return disk;
 }
 
@@ -206,11 +185,11 @@ Status check_disks(const std::vector<Disk>& disks) {
     return {};
 }
 
-std::string interface_source(const std::string& kind, const xml::Element& source) {
+std::string interface_source(const std::string& kind, const domain::Uplink& uplink) {
     if (kind == "bridge") {
-        return source.attribute("bridge");
+        return uplink.bridge;
     }
-    return source.attribute(kind == "network" ? "network" : "dev");
+    return kind == "network" ? uplink.network : uplink.device;
 }
 
 void read_devices(const xml::Element& devices, Definition& definition) {
@@ -221,7 +200,7 @@ void read_devices(const xml::Element& devices, Definition& definition) {
         const std::string kind = interface.attribute("type");
         definition.interfaces.push_back(
             {.kind = kind,
-             .source = interface_source(kind, interface.child("source")),
+             .source = interface_source(kind, domain::uplink_of(interface)),
              .virtual_port = static_cast<bool>(interface.child("virtualport"))});
     }
     for (const xml::Element& channel : devices.children("channel")) {
@@ -242,11 +221,9 @@ std::vector<std::string> read_state_paths(const xml::Element& domain) {
     const xml::Element nvram = system.child("nvram");
     const bool firmware = system.attribute("firmware") == "efi" ||
                           system.child("loader").attribute("type") == "pflash";
-    if (const std::string path = nvram.text(); !path.empty()) {
+    if (const std::string path = domain::nvram_file(domain); !path.empty()) {
         paths.push_back(path);
-    } else if (const std::string file = nvram.child("source").attribute("file"); !file.empty()) {
-        paths.push_back(file);
-    } else if (firmware && !nvram.child("source")) {
+    } else if (firmware && !domain::source_of(nvram).present) {
         paths.emplace_back("/var/lib/libvirt/qemu/nvram");
     }
     for (const xml::Element& tpm : domain.child("devices").children("tpm")) {

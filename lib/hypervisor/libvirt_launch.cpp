@@ -3,6 +3,7 @@
 #include "lib/hypervisor/resource_mark.hpp"
 
 #include <twinsite/base/markup.hpp>
+#include <twinsite/domain/source.hpp>
 #include <twinsite/hypervisor/definition.hpp>
 #include <twinsite/xml/document.hpp>
 
@@ -53,7 +54,7 @@ constexpr std::array<std::string_view, 7> passing{
 
 /// A bus that takes read-only disks, whatever the guest has; the source with all that opens it.
 std::string trial_disk(const xml::Element& disk, const DomainIdentity& guest, char letter) {
-    xml::Element source = disk.child("source");
+    xml::Element source = domain::source_element(disk);
     if (!source.child("initiator")) {
         // The target may let in this guest alone, and the trial has another UUID.
         source.add(fmt::format("<initiator><iqn name=\"{}\"/></initiator>",
@@ -100,7 +101,7 @@ Result<std::string> trial_domain(const Definition& definition) {
     std::string disks;
     char letter = 'a';
     for (const xml::Element& disk : devices.children("disk")) {
-        if (disk.child("source").attribute("protocol") == "iscsi" && letter <= 'z') {
+        if (domain::source_of(disk).is_iscsi() && letter <= 'z') {
             disks += trial_disk(disk, definition.identity, letter++);
         }
     }

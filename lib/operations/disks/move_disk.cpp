@@ -9,6 +9,7 @@
 #include "lib/operations/provision/vm_firmware.hpp"
 
 #include <twinsite/base/text.hpp>
+#include <twinsite/domain/editor.hpp>
 #include <twinsite/firmware/record.hpp>
 #include <twinsite/operations/disks/space.hpp>
 #include <twinsite/operations/disks/unused.hpp>
@@ -353,7 +354,7 @@ private:
                     ? std::string()
                     : grant_writer(env_, *to.lun, *to.volume, domain_.child("name")->text));
         if (!initiator.empty()) {
-            disk.ensure("source").ensure("initiator").ensure("iqn").set("name", initiator);
+            domain::set_initiator(disk, initiator);
         }
         TRY(guard.defer({own_program(), "end-disk-move", "--", name_}, longest_silence_in_move));
         TRY(set_mark(host, name_, site::to_mark(plan)));

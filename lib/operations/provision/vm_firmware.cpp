@@ -5,6 +5,7 @@
 
 #include <twinsite/base/file.hpp>
 #include <twinsite/base/text.hpp>
+#include <twinsite/domain/source.hpp>
 #include <twinsite/firmware/record.hpp>
 #include <twinsite/firmware/swtpm.hpp>
 #include <twinsite/site/firmware_state.hpp>
@@ -40,8 +41,7 @@ Result<std::string> import_firmware_file(Environment& env, const std::string& pa
 
 /// The files with which libvirt would start DOMAIN on this host.
 Status import_firmware_state(Environment& env, site::Xml domain, FirmwareDesign& design) {
-    site::Xml& nvram = domain.ensure("os").ensure("nvram");
-    std::string path = nvram.text + std::string(nvram.ensure("source").get("file"));
+    std::string path = domain::nvram_file(domain::View(&domain));
     if (path.empty()) {
         path = fmt::format("/var/lib/libvirt/qemu/nvram/{}_VARS.fd", domain.ensure("name").text);
     }

@@ -1,4 +1,5 @@
 #include <twinsite/base/text.hpp>
+#include <twinsite/domain/editor.hpp>
 #include <twinsite/site/addition.hpp>
 #include <twinsite/site/domain.hpp>
 
@@ -321,25 +322,11 @@ std::string source_name(const Lun& lun, const Volume& volume) {
 }
 
 void set_source(Xml& disk, const Lun& lun, const Volume& volume) {
-    std::vector<Xml> login = disk.ensure("source").children;
-    std::erase_if(login,
-                  [](const Xml& part) { return part.name != "auth" && part.name != "initiator"; });
-    const bool block = lun.converged() || lun.multipath();
-    std::erase_if(disk.children, [block](const Xml& part) {
-        return part.name == "source" || part.name == "backingStore" ||
-               (block && part.name == "auth");
-    });
-    disk.set("type", block ? "block" : "network");
-    Xml source{"source", {}, {}};
-    if (block) {
-        source.set("dev", source_name(lun, volume));
+    if (lun.converged() || lun.multipath()) {
+        domain::set_block_device(disk, source_name(lun, volume));
     } else {
-        source.set("protocol", "iscsi");
-        source.set("name", source_name(lun, volume));
-        source.add({"host", {{"name", lun.address.ip}, {"port", "3260"}}, {}});
-        source.children.insert(source.children.end(), login.begin(), login.end());
+        domain::set_iscsi_volume(disk, source_name(lun, volume), lun.address.ip);
     }
-    disk.add(std::move(source));
 }
 
 } // namespace twinsite::site

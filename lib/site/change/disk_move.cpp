@@ -3,6 +3,7 @@
 
 #include <twinsite/base/text.hpp>
 #include <twinsite/base/vm_conventions.hpp>
+#include <twinsite/domain/editor.hpp>
 #include <twinsite/site/addition.hpp>
 #include <twinsite/site/datastore.hpp>
 #include <twinsite/site/disk_move.hpp>
@@ -67,11 +68,11 @@ Result<DomainDisk> choose_disk(const Topology& topology, const Xml& domain,
     }
     Xml copy = domain;
     const Xml& disk = *disk_called(copy, named.front().device);
-    const Xml* source = disk.child("source");
+
     // Others would go on with the old disk; the copy would be in the clear.
-    for (const char* obstacle : {"shareable", "transient", "encryption"}) {
+    for (const std::string_view obstacle : {"shareable", "transient", "encryption"}) {
         if (disk.child(obstacle) != nullptr ||
-            (source != nullptr && source->child(obstacle) != nullptr)) {
+            (obstacle == "encryption" && source_of(disk).encrypted)) {
             return fail(ErrorKind::conflict, fmt::format("{} has <{}>, and cannot be moved",
                                                          named.front().device, obstacle));
         }
@@ -198,10 +199,7 @@ Xml moved_disk(Xml disk, const DiskMove& move, const Lun& lun, const Volume& vol
         disk = with_target_login(std::move(disk), move.vm, lun);
     }
     if (move.slice > 0) {
-        disk.ensure("source").ensure("slices").add(
-            {"slice",
-             {{"type", "storage"}, {"offset", "0"}, {"size", std::to_string(move.slice)}},
-             {}});
+        domain::add_slice(disk, move.slice);
     }
     return disk;
 }

@@ -2,6 +2,7 @@
 #include "lib/site/model/domain_elements.hpp"
 #include "lib/site/model/domain_settings.hpp"
 
+#include <twinsite/domain/editor.hpp>
 #include <twinsite/site/addition.hpp>
 #include <twinsite/site/domain_edit.hpp>
 #include <twinsite/site/firmware_state.hpp>
@@ -42,7 +43,7 @@ void set_qemu_variable(Xml& domain, std::string_view name, const std::string& va
 }
 
 bool is_seed_drive(const Xml& device, std::string_view vm) {
-    return child_or_empty(device, "source").get("file") == seed_image_path(vm);
+    return source_of(device).file == seed_image_path(vm);
 }
 
 /// The first of sda ... sdz, sdaa ... that no disk has.
@@ -90,7 +91,7 @@ void apply_failover_settings(Xml& domain) {
 void attach_volume(Xml& domain, const Lun& lun, const Volume& volume) {
     auto& devices = domain.ensure("devices").children;
     auto disk = std::ranges::find_if(devices, [&](const Xml& device) {
-        return is_data_disk(device) && is_disk_of(child_or_empty(device, "source"), {lun, volume});
+        return is_data_disk(device) && is_disk_of(source_of(device), {lun, volume});
     });
     if (disk == devices.end()) {
         disk = std::ranges::find_if(devices, is_data_disk);
@@ -138,8 +139,7 @@ std::string chap_secret_usage(const Lun& lun) {
 
 bool uses_chap_secret(const Xml& domain, const Lun& lun) {
     return std::ranges::any_of(devices_and_firmware_disk(domain), [&](const Xml& device) {
-        const Xml& auth = child_or_empty(child_or_empty(device, "source"), "auth");
-        return child_or_empty(auth, "secret").get("usage") == chap_secret_usage(lun);
+        return source_of(device).secret == chap_secret_usage(lun);
     });
 }
 
@@ -152,36 +152,26 @@ void add_target_logins(Xml& domain, const Topology& topology) {
     if (Xml* firmware = firmware_disk(domain)) {
         disks.emplace_back(*firmware);
     }
-    for (const Disk& volume : all_disks(topology)) {
-        const Target& target = volume.lun.target;
-        for (Xml& disk : disks) {
-            Xml* source = disk.child("source");
-            if (source == nullptr || !names_target_of(*source, volume)) {
-                continue;
-            }
-            // A login copied from a VM on another LUN has that LUN's password.
-            std::erase_if(source->children, [&](const Xml& part) {
-                return std::ranges::count(topology.luns,
-                                          child_or_empty(part, "secret").get("usage"),
-                                          chap_secret_usage) > 0;
-            });
-            if (!target.chap_secret_file.empty() && source->child("auth") == nullptr &&
-                disk.child("auth") == nullptr) {
-                source->add({"auth", {{"username", target.chap_user}}, {}})
-                    .add({"secret",
-                          {{"type", "iscsi"}, {"usage", chap_secret_usage(volume.lun)}},
-                          {}});
-            }
-            const std::string_view given =
-                child_or_empty(child_or_empty(*source, "initiator"), "iqn").get("name");
-            if (!target.initiators.empty() &&
-                std::ranges::count(target.initiators,
-                                   given.empty() ? std::string_view(default_initiator) : given) ==
-                    0) {
-                source->ensure("initiator")
-                    .ensure("iqn")
-                    .set("name", initiator_for(volume.lun, name));
-            }
+    const std::vector<Disk> volumes = all_disks(topology);
+    for (Xml& disk : disks) {
+        const Source source = source_of(disk);
+        const auto volume = std::ranges::find_if(
+            volumes, [&](const Disk& each) { return names_target_of(source, each); });
+        if (volume == volumes.end()) {
+            continue;
+        }
+        const Target& target = volume->lun.target;
+        // A login copied from a VM on another LUN has that LUN's password.
+        if (std::ranges::count(topology.luns, source.secret, chap_secret_usage) > 0) {
+            domain::remove_login(disk);
+        }
+        if (!target.chap_secret_file.empty() && !source_of(disk).authenticated) {
+            domain::add_login(disk, target.chap_user, chap_secret_usage(volume->lun));
+        }
+        const std::string& initiator =
+            source.initiator.empty() ? default_initiator : source.initiator;
+        if (!target.initiators.empty() && std::ranges::count(target.initiators, initiator) == 0) {
+            domain::set_initiator(disk, initiator_for(volume->lun, name));
         }
     }
 }

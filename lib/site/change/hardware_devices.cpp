@@ -2,6 +2,7 @@
 #include "lib/site/model/domain_elements.hpp"
 
 #include <twinsite/base/text.hpp>
+#include <twinsite/domain/editor.hpp>
 #include <twinsite/site/domain_edit.hpp>
 #include <twinsite/site/hardware_edit.hpp>
 #include <twinsite/site/xen.hpp>
@@ -201,8 +202,7 @@ Status connect_nic(Xml& domain, const std::string& mac, const std::string& bridg
 std::vector<std::string> cd_drives(const Xml& domain, std::string_view vm) {
     std::vector<std::string> names;
     for (const Xml& device : devices_of(domain)) {
-        if (hardware_kind(device) == "cdrom" &&
-            child_or_empty(device, "source").get("file") != seed_image_path(vm)) {
+        if (hardware_kind(device) == "cdrom" && source_of(device).file != seed_image_path(vm)) {
             names.push_back(hardware_name(device));
         }
     }
@@ -221,18 +221,8 @@ std::string add_cd_drive(Xml& domain, const Xml& live) {
 
 void set_medium(Xml& domain, std::string_view drive, const std::string& file) {
     for (Xml& device : domain.ensure("devices").children) {
-        if (hardware_kind(device) != "cdrom" || hardware_name(device) != drive) {
-            continue;
-        }
-        for (const char* name : {"source", "backingStore", "auth"}) {
-            erase_elements(device, name);
-        }
-        device.set("type", "file");
-        std::erase_if(device.ensure("target").attributes,
-                      [](const auto& pair) { return pair.first == "tray"; });
-        if (!file.empty()) {
-            device.ensure("driver").set("type", "raw");
-            device.add({"source", {{"file", file}, {"startupPolicy", "optional"}}, {}});
+        if (hardware_kind(device) == "cdrom" && hardware_name(device) == drive) {
+            domain::set_medium(device, file);
         }
     }
 }

@@ -75,10 +75,8 @@ void check_datastore_networks(const Topology& topology, std::vector<Finding>& fi
 
 void check_image_disk(const Topology& topology, const Vm& vm, const Xml& disk,
                       std::vector<Finding>& findings) {
-    const Xml& source = child_or_empty(disk, "source");
-    const auto holds_it = [&](const Lun& lun) {
-        return !image_on(lun, source.get("file")).empty();
-    };
+    const Source source = source_of(disk);
+    const auto holds_it = [&](const Lun& lun) { return !image_on(lun, source.file).empty(); };
     if (std::ranges::none_of(topology.luns, holds_it) || disk.child("readonly") != nullptr) {
         return;
     }
@@ -86,15 +84,15 @@ void check_image_disk(const Topology& topology, const Vm& vm, const Xml& disk,
         findings.push_back(
             {"vm-disk-unsafe", Severity::error, vm.config,
              fmt::format("the host's page cache could write to {} after {} has restarted elsewhere",
-                         describe_source(&source), vm.name),
+                         source.describe(), vm.name),
              fix_remedy(vm)});
     }
-    if (!keeps_owner(source)) {
+    if (!source.keeps_owner) {
         findings.push_back(
             {"vm-disk-unsafe", Severity::warning, vm.config,
              fmt::format("libvirt changes the owner of {}: a failed start on another host would "
                          "lock {} out of its disk",
-                         describe_source(&source), vm.name),
+                         source.describe(), vm.name),
              "Add <seclabel model='dac' relabel='no'/> to its <source>, and make libvirt-qemu the "
              "owner of the file."});
     }

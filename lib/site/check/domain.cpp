@@ -3,6 +3,7 @@
 #include "lib/site/model/domain_elements.hpp"
 
 #include <twinsite/base/text.hpp>
+#include <twinsite/domain/editor.hpp>
 #include <twinsite/site/check.hpp>
 #include <twinsite/site/firmware_state.hpp>
 #include <twinsite/site/storage_references.hpp>
@@ -26,10 +27,9 @@ std::vector<Disk> disks_of(const Topology& topology, const Vm& vm) {
     return own;
 }
 
-bool is_any_of(const Xml* source, const std::vector<Disk>& disks) {
-    return source != nullptr && std::any_of(disks.begin(), disks.end(), [&](const Disk& disk) {
-               return is_disk_of(*source, disk);
-           });
+bool is_any_of(const Source& source, const std::vector<Disk>& disks) {
+    return std::any_of(disks.begin(), disks.end(),
+                       [&](const Disk& disk) { return is_disk_of(source, disk); });
 }
 
 void check_memory(const Vm& vm, const Xml& domain, std::vector<Finding>& findings) {
@@ -64,17 +64,16 @@ void check_memory(const Vm& vm, const Xml& domain, std::vector<Finding>& finding
 }
 
 /// The disk whose device a VM opens on its own host though it has a target.
-const Disk* bypassed_target(const Xml* source, const std::vector<Disk>& disks) {
+const Disk* bypassed_target(const Source& source, const std::vector<Disk>& disks) {
     const auto found = std::find_if(disks.begin(), disks.end(), [&](const Disk& disk) {
-        return source != nullptr && disk.lun.has_target() &&
-               is_mirror_device_of(source->get("dev"), disk);
+        return disk.lun.has_target() && is_mirror_device_of(source.device, disk);
     });
     return found == disks.end() ? nullptr : &*found;
 }
 
 /// Whether SOURCE may be one of OWN under a name that only its host can resolve.
-bool may_be_any_of(const Xml& source, const std::vector<Disk>& own) {
-    const std::string portal(child_or_empty(source, "host").get("name"));
+bool may_be_any_of(const Source& source, const std::vector<Disk>& own) {
+    const std::string portal = source.server().name;
     return std::ranges::any_of(own, [&](const Disk& disk) {
         return disk.lun.has_target() && !disk.lun.multipath() &&
                (is_opaque_source(source) ||
@@ -92,34 +91,33 @@ std::string source_remedy(const Disk& disk) {
 }
 
 /// The disk with fixed portals that SOURCE refers to by anything but its multipath device.
-const Disk* bypassed_multipath(const Xml* source, const std::vector<Disk>& disks) {
+const Disk* bypassed_multipath(const Source& source, const std::vector<Disk>& disks) {
     const auto found = std::ranges::find_if(disks, [&](const Disk& disk) {
-        return source != nullptr && disk.lun.multipath() &&
-               (is_disk_of(*source, disk) || names_target_of(*source, disk)) &&
-               source->get("dev") != multipath_device(disk.lun, disk.volume);
+        return disk.lun.multipath() &&
+               (is_disk_of(source, disk) || names_target_of(source, disk)) &&
+               source.device != multipath_device(disk.lun, disk.volume);
     });
     return found == disks.end() ? nullptr : &*found;
 }
 
-Finding wrong_disk(const Topology& topology, const Vm& vm, const Xml* source) {
+Finding wrong_disk(const Topology& topology, const Vm& vm, const Source& source) {
     const auto own = disks_of(topology, vm);
     if (const Disk* disk = bypassed_target(source, own)) {
         return {"vm-disk-not-on-lun", Severity::error, vm.config,
                 fmt::format("{} opens {}, the DRBD device of {}, bypassing the iSCSI target: the "
                             "VM can run on only one host, and prevents demotion of the mirror",
-                            vm.name, describe_source(source), disk->name()),
+                            vm.name, source.describe(), disk->name()),
                 source_remedy(*disk)};
     }
     for (const Disk& disk : all_disks(topology)) {
-        if (source != nullptr && disk.lun.is_grant_volume(disk.volume) &&
-            is_disk_of(*source, disk)) {
+        if (disk.lun.is_grant_volume(disk.volume) && is_disk_of(source, disk)) {
             return {"vm-disk-not-on-lun", Severity::error, vm.config,
                     fmt::format("{} opens {}, which stores the grant record", vm.name, disk.name()),
                     "Put the disk on another volume."};
         }
         const bool same_lun =
             std::find(vm.luns.begin(), vm.luns.end(), disk.lun.name) != vm.luns.end();
-        if (source != nullptr && same_lun && is_disk_of(*source, disk)) {
+        if (same_lun && is_disk_of(source, disk)) {
             return {
                 "vm-disk-not-on-lun", Severity::error, vm.config,
                 fmt::format("{} opens {}, but the topology gives it {}: two guests that write to "
@@ -128,18 +126,17 @@ Finding wrong_disk(const Topology& topology, const Vm& vm, const Xml* source) {
                 fmt::format("Correct the disk, or add \"{}\" to the VM's \"luns\".", disk.name())};
         }
     }
-    if (source != nullptr && may_be_any_of(*source, own) &&
-        !is_any_of(source, all_disks(topology))) {
+    if (may_be_any_of(source, own) && !is_any_of(source, all_disks(topology))) {
         return {"vm-disk-unverified", Severity::warning, vm.config,
                 fmt::format("the domain XML of {} does not show whether {} is one of its LUNs ({})",
-                            vm.name, describe_source(source), join(vm.disks(), ", ")),
+                            vm.name, source.describe(), join(vm.disks(), ", ")),
                 "Refer to the disk by the LUN's IP address and IQN, or as "
                 "/dev/disk/by-id/dm-uuid-mpath-WWID."};
     }
     return {"vm-disk-not-on-lun", Severity::error, vm.config,
             fmt::format("{} has a disk on {}, which is not one of its LUNs ({}): the disk is not "
                         "protected against a host or site failure",
-                        vm.name, describe_source(source), join(vm.disks(), ", ")),
+                        vm.name, source.describe(), join(vm.disks(), ", ")),
             "Put the disk on one of the VM's LUNs, or add the LUN to the topology."};
 }
 
@@ -156,7 +153,7 @@ void check_driver(const Vm& vm, const Xml& disk, std::vector<Finding>& findings)
     if (driver == nullptr) {
         return;
     }
-    const std::string name = describe_source(disk.child("source"));
+    const std::string name = source_of(disk).describe();
     if (driver->get("cache") == "unsafe") {
         findings.push_back(unsafe(vm, Severity::error,
                                   fmt::format("{} has cache='unsafe' on {}: flushes are ignored, "
@@ -189,7 +186,7 @@ void check_other_references(const Topology& topology, const Vm& vm, Xml domain,
     domain.ensure("metadata").children.clear();
     for (Xml& device : domain.ensure("devices").children) {
         if (is_data_disk(device)) {
-            device.ensure("source").attributes.clear();
+            domain::clear_location(device);
         }
     }
     for (const DomainDisk& disk : referenced_disks(topology, domain)) {
@@ -214,10 +211,10 @@ std::vector<Finding> check_initiator(const Topology& topology, const Vm& vm, con
     const auto disks = disks_of(topology, vm);
     for (const Lun& lun : topology.luns) {
         const auto opens = [&](const Xml& element) {
-            const Xml* source = element.child("source");
-            return is_data_disk(element) && source != nullptr &&
+            const Source source = source_of(element);
+            return is_data_disk(element) &&
                    std::any_of(disks.begin(), disks.end(), [&](const Disk& disk) {
-                       return &disk.lun == &lun && is_session_disk_of(source->get("dev"), disk);
+                       return &disk.lun == &lun && is_session_disk_of(source.device, disk);
                    });
         };
         if (devices == nullptr || !lun.has_target() || lun.multipath() ||
@@ -251,13 +248,13 @@ std::vector<Finding> check_domain(const Topology& topology, const Vm& vm, const 
         }
         check_driver(vm, disk, findings);
         check_image_disk(topology, vm, disk, findings);
-        const Xml* source = disk.child("source");
+        const Source source = source_of(disk);
         if (const Disk* bypassed = bypassed_multipath(source, own)) {
             findings.push_back(
                 unsafe(vm, Severity::error,
                        fmt::format("{} opens {} as {}, but only its multipath device is attached "
                                    "at the start and follows the LUN",
-                                   vm.name, bypassed->name(), describe_source(source)),
+                                   vm.name, bypassed->name(), source.describe()),
                        source_remedy(*bypassed)));
         } else if (!is_any_of(source, own)) {
             findings.push_back(wrong_disk(topology, vm, source));

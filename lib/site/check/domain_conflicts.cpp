@@ -1,6 +1,7 @@
 #include "lib/site/model/domain_elements.hpp"
 
 #include <twinsite/base/text.hpp>
+#include <twinsite/domain/references.hpp>
 #include <twinsite/site/check.hpp>
 #include <twinsite/site/datastore.hpp>
 #include <twinsite/site/domain_check.hpp>
@@ -32,12 +33,12 @@ struct DiskWriter {
 };
 
 /// The name of the storage behind SOURCE, the same however a volume is reached.
-std::string storage_behind(const Xml& source, const Vm& vm, const std::vector<Disk>& volumes) {
+std::string storage_behind(const Source& source, const Vm& vm, const std::vector<Disk>& volumes) {
     std::vector<std::string> own;
     for (const Disk& disk : volumes) {
         if (names_target_of(source, disk) || is_disk_of(source, disk) ||
-            is_mirror_device_of(source.get("dev"), disk)) {
-            return disk_name(disk.lun, disk.volume, image_on(disk.lun, source.get("file")));
+            is_mirror_device_of(source.device, disk)) {
+            return disk_name(disk.lun, disk.volume, image_on(disk.lun, source.file));
         }
         if (vm.uses(disk.lun, disk.volume)) {
             own.push_back(disk.name());
@@ -46,10 +47,8 @@ std::string storage_behind(const Xml& source, const Vm& vm, const std::vector<Di
     if (is_opaque_source(source) && own.size() == 1) {
         return own.front(); // according to the topology
     }
-    std::vector<std::string> parts{std::string(child_or_empty(source, "host").get("name"))};
-    for (const char* key : {"pool", "volume", "name", "dev", "file"}) {
-        parts.emplace_back(source.get(key));
-    }
+    std::vector<std::string> parts{source.server().name, source.pool,   source.volume,
+                                   source.name,          source.device, source.file};
     std::erase(parts, "");
     return join(parts, " ");
 }
@@ -60,15 +59,15 @@ void check_disk_overlaps(const Topology& topology, const std::vector<VmDomain>& 
     std::map<std::string, std::vector<DiskWriter>> writers;
     for (const VmDomain& each : domains) {
         for (const Xml& disk : devices_and_firmware_disk(each.domain)) {
-            const Xml* source = disk.child("source");
-            if (!is_data_disk(disk) || source == nullptr || disk.child("readonly") != nullptr ||
-                disk.child("transient") != nullptr) {
+            const Source source = is_data_disk(disk) ? source_of(disk) : Source();
+            const domain::Access access = domain::access_of(domain::View(&disk));
+            if (!source.present || access == domain::Access::read) {
                 continue;
             }
             DiskWriter writer{
-                &each.vm, {}, partition_of(source->get("dev")), disk.child("shareable") != nullptr};
-            take_slice(*source, writer.extent);
-            const std::string storage = storage_behind(*source, each.vm, volumes);
+                &each.vm, {}, partition_of(source.device), access == domain::Access::shared};
+            take_slice(source, writer.extent);
+            const std::string storage = storage_behind(source, each.vm, volumes);
             auto& earlier = writers[storage];
             const auto other = std::ranges::find_if(
                 earlier, [&](const DiskWriter& one) { return one.collides_with(writer); });
@@ -112,11 +111,11 @@ void check_multipath_sharing(const Topology& topology, const std::vector<VmDomai
 
 /// Kind and value, spelled so that what libvirt considers equal is equal.
 std::vector<std::pair<std::string, std::string>> domain_identities(const Xml& domain) {
-    const Xml& nvram = child_or_empty(child_or_empty(domain, "os"), "nvram");
+
     std::vector<std::pair<std::string, std::string>> all{
         {"domain name", child_or_empty(domain, "name").text},
         {"UUID", join(split(to_lower(child_or_empty(domain, "uuid").text), "- "), "")},
-        {"NVRAM file", nvram.text + std::string(child_or_empty(nvram, "source").get("file"))}};
+        {"NVRAM file", domain::nvram_file(domain::View(&domain))}};
     for (const Xml& device : devices_of(domain)) {
         auto octets = split(to_lower(child_or_empty(device, "mac").get("address")), ":");
         for (std::string& octet : octets) {

@@ -16,7 +16,8 @@ namespace {
 
 void check_disk_defaults(const Vm& vm, const Xml& disk, std::vector<Finding>& findings) {
     const Xml& driver = child_or_empty(disk, "driver");
-    const std::string name = describe_source(disk.child("source"));
+    const Source source = source_of(disk);
+    const std::string name = source.describe();
     // Without rerror_policy, libvirt applies error_policy to reads as well.
     if (!driver.has("error_policy") || driver.get("error_policy") == "default") {
         findings.push_back({"vm-disk-unsafe", Severity::warning, vm.config,
@@ -28,8 +29,8 @@ void check_disk_defaults(const Vm& vm, const Xml& disk, std::vector<Finding>& fi
     const std::string_view cache = driver.has("cache") ? driver.get("cache") : "default";
     const bool uncached_by_default = cache == "default" && disk.child("shareable") != nullptr;
     // QEMU's own initiator never uses the page cache. check_domain() reports cache='unsafe'.
-    if (!child_or_empty(disk, "source").has("protocol") && !bypasses_host_cache(cache) &&
-        !uncached_by_default && cache != "unsafe") {
+    if (source.protocol.empty() && !bypasses_host_cache(cache) && !uncached_by_default &&
+        cache != "unsafe") {
         findings.push_back({"vm-disk-unsafe", Severity::warning, vm.config,
                             fmt::format("{} uses the host's page cache for {} (cache mode {}): it "
                                         "can read stale data after running on another host",
@@ -40,23 +41,22 @@ void check_disk_defaults(const Vm& vm, const Xml& disk, std::vector<Finding>& fi
 
 /// The resource of its host that DEVICE needs; "" if there is none.
 std::string host_resource_of(const Xml& device) {
-    const Xml& source = child_or_empty(device, "source");
+    const Source source = source_of(device);
     const std::string_view type = device.get("type");
     if (device.name == "disk" && !is_data_disk(device)) {
-        const bool local =
-            !source.get("file").empty() || !source.get("dev").empty() || source.has("volume");
-        return local && source.get("startupPolicy") != "optional"
-                   ? "the local medium " + describe_source(&source)
+        const bool local = !source.file.empty() || !source.device.empty() || !source.volume.empty();
+        return local && source.startup_policy != "optional"
+                   ? "the local medium " + source.describe()
                    : "";
     }
     if (device.name == "filesystem") {
-        return source.has("dir") ? "the host directory " + describe_source(&source)
-                                 : "a host file system";
+        return !source.directory.empty() ? "the host directory " + source.describe()
+                                         : "a host file system";
     }
     if (device.name == "hostdev") {
         return fmt::format("a passed-through {} device", printable(type));
     }
-    if (device.name == "shmem" || (device.name == "memory" && source.child("path") != nullptr)) {
+    if (device.name == "shmem" || (device.name == "memory" && !source.memory_file.empty())) {
         return "memory that is shared with the host";
     }
     if (type == "hostdev" || type == "vdpa" || type == "dev" || type == "evdev" ||

@@ -77,11 +77,11 @@ private:
     void check_source(const Xml& disk, const std::string& name) {
         constexpr const char* use_multipath =
             "Put the disk on a multipath LUN (\"portals\"), as a raw block device.";
-        const Xml& source = child_or_empty(disk, "source");
+        const Source source = source_of(disk);
         const Xml& driver = child_or_empty(disk, "driver");
-        if (source.get("protocol") == "iscsi") {
+        if (source.is_iscsi()) {
             refuse("the network disk " + name, "has no iSCSI initiator", use_multipath);
-        } else if (!source.has("dev") || (driver.has("type") && driver.get("type") != "raw")) {
+        } else if (source.device.empty() || (driver.has("type") && driver.get("type") != "raw")) {
             refuse("an image as its disk " + name,
                    "cannot bypass the host's cache for images, so migration is unsafe",
                    use_multipath);
@@ -89,8 +89,7 @@ private:
             refuse(fmt::format("the driver '{}' on {}", printable(driver.get("name")), name),
                    "bypasses the host's cache only with 'phy'", fix_remedy(vm_));
         }
-        if (source.child("slices") != nullptr || source.child("encryption") != nullptr ||
-            disk.child("encryption") != nullptr) {
+        if (source.sliced || source.encrypted) {
             refuse("<slices> or <encryption> on " + name,
                    "ignores both, so the guest would write to the whole device as it is",
                    "Give the disk a volume of its own, and encrypt it inside the guest.");

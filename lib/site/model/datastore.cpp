@@ -3,6 +3,7 @@
 #include <twinsite/base/canonical.hpp>
 #include <twinsite/base/datastore_layout.hpp>
 #include <twinsite/base/text.hpp>
+#include <twinsite/domain/editor.hpp>
 #include <twinsite/site/datastore.hpp>
 #include <twinsite/site/ids.hpp>
 
@@ -46,21 +47,13 @@ std::string disk_name(const Lun& lun, const Volume& volume, std::string_view fil
 }
 
 void set_image_source(Xml& disk, const Lun& lun, std::string_view file) {
-    std::erase_if(disk.children, [](const Xml& part) {
-        return part.name == "source" || part.name == "backingStore" || part.name == "auth";
-    });
-    disk.set("type", "file");
-    disk.ensure("driver").set("name", "qemu");
-    disk.ensure("driver").set("type", "qcow2");
-    disk.add({"source", {{"file", image_path(lun, file)}}, {}})
-        .add({"seclabel", {{"model", "dac"}, {"relabel", "no"}}, {}});
+    domain::set_image_file(disk, image_path(lun, file));
 }
 
 void attach_image(Xml& domain, const Lun& lun, std::string_view file) {
     auto& devices = domain.ensure("devices").children;
     auto disk = std::ranges::find_if(devices, [&](const Xml& device) {
-        return is_data_disk(device) &&
-               image_on(lun, child_or_empty(device, "source").get("file")) == file;
+        return is_data_disk(device) && image_on(lun, source_of(device).file) == file;
     });
     if (disk == devices.end()) {
         disk = std::ranges::find_if(devices, is_data_disk);
@@ -73,9 +66,7 @@ void attach_image(Xml& domain, const Lun& lun, std::string_view file) {
 }
 
 bool keeps_owner(const Xml& source) {
-    return std::ranges::any_of(source.children, [](const Xml& part) {
-        return part.name == "seclabel" && part.get("model") == "dac" && part.get("relabel") == "no";
-    });
+    return domain::read_source(domain::View(), domain::View(&source)).keeps_owner;
 }
 
 std::optional<std::int64_t> datastore_usage(const Lun& lun, const ClusterState& state) {

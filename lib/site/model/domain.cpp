@@ -16,13 +16,14 @@ namespace twinsite::site {
 
 namespace {
 
-bool is_network_disk_of(const Xml& source, const Disk& disk) {
-    const Xml& host = child_or_empty(source, "host");
-    const std::string name(host.get("name"));
-    return names_target_of(source, disk) &&
-           (host.get("port").empty() || host.get("port") == "3260") &&
+bool is_network_disk_of(const Source& source, const Disk& disk) {
+    if (!names_target_of(source, disk)) {
+        return false;
+    }
+    const domain::Server host = source.server();
+    return (host.port.empty() || host.port == "3260") &&
            std::ranges::any_of(disk.lun.service_ips(), [&](const std::string& ip) {
-               return address_bits(name) == address_bits(ip);
+               return address_bits(host.name) == address_bits(ip);
            });
 }
 
@@ -48,26 +49,20 @@ const std::vector<Xml>& devices_of(const Xml& domain) {
     return child_or_empty(domain, "devices").children;
 }
 
-bool names_target_of(const Xml& source, const Disk& disk) {
-    // "IQN/NUMBER"; the number defaults to 0.
-    const std::string_view name = source.get("name");
-    const std::size_t slash = name.find('/');
-    return source.get("protocol") == "iscsi" && name.substr(0, slash) == disk.lun.target.iqn &&
-           disk.volume.number ==
-               (slash == std::string_view::npos
-                    ? 0
-                    : parse_integer(name.substr(slash + 1), 0, 65535).value_or(-1));
+bool names_target_of(const Source& source, const Disk& disk) {
+    return source.is_iscsi() && source.name.starts_with(disk.lun.target.iqn) &&
+           source.iqn() == disk.lun.target.iqn && source.lun() == disk.volume.number;
 }
 
-bool is_opaque_source(const Xml& source) {
-    const std::string_view device = whole_device(source.get("dev"));
+bool is_opaque_source(const Source& source) {
+    const std::string_view device = whole_device(source.device);
     for (const std::string_view prefix : {"/dev/mapper/", "/dev/disk/by-id/dm-name-"}) {
         if (device.starts_with(prefix)) {
             // Logical volumes are called GROUP-NAME.
             return device.find('-', prefix.size()) == std::string_view::npos;
         }
     }
-    return source.get("volume").starts_with("unit:");
+    return source.volume.starts_with("unit:");
 }
 
 std::int64_t partition_of(std::string_view device) {
@@ -85,17 +80,11 @@ bool slices_overlap(const DomainDisk& one, const DomainDisk& other) {
            (one.offset < other.offset + other.bytes && other.offset < one.offset + one.bytes);
 }
 
-void take_slice(const Xml& source, DomainDisk& disk) {
-    const Xml* slices = source.child("slices");
-    const Xml* slice = slices == nullptr ? nullptr : slices->child("slice");
-    if (slice == nullptr || source.get("dev").find("-part") != std::string_view::npos) {
-        return;
-    }
-    const auto offset = parse_data_size(slice->get("offset"), "b");
-    const auto size = parse_data_size(slice->get("size"), "b");
-    if (offset && size && *size > 0) {
-        disk.offset = static_cast<std::int64_t>(*offset);
-        disk.bytes = static_cast<std::int64_t>(*size);
+void take_slice(const Source& source, DomainDisk& disk) {
+    const auto slice = source.slice();
+    if (slice && slice->bytes > 0 && source.device.find("-part") == std::string::npos) {
+        disk.offset = slice->offset;
+        disk.bytes = slice->bytes;
     }
 }
 
@@ -137,26 +126,14 @@ bool is_mirror_device_of(std::string_view device, const Disk& disk) {
            device == fmt::format("{}/{}", by_name, only ? 0 : volume.number);
 }
 
-bool is_disk_of(const Xml& source, const Disk& disk) {
+bool is_disk_of(const Source& source, const Disk& disk) {
     if (disk.lun.is_datastore()) {
-        return !image_on(disk.lun, source.get("file")).empty();
+        return !image_on(disk.lun, source.file).empty();
     }
     return disk.lun.converged()
-               ? is_mirror_device_of(source.get("dev"), disk)
-               : is_network_disk_of(source, disk) || is_session_disk_of(source.get("dev"), disk) ||
-                     is_wwid_of(source.get("dev"), disk);
-}
-
-std::string describe_source(const Xml* source) {
-    if (source == nullptr) {
-        return "a disk without source";
-    }
-    for (const char* attribute : {"name", "dev", "file", "dir", "volume"}) {
-        if (source->has(attribute)) {
-            return fmt::format("\"{}\"", printable(source->get(attribute), 120));
-        }
-    }
-    return "a disk of an unknown kind";
+               ? is_mirror_device_of(source.device, disk)
+               : is_network_disk_of(source, disk) || is_session_disk_of(source.device, disk) ||
+                     is_wwid_of(source.device, disk);
 }
 
 Result<std::uint64_t> bytes_of(const Xml* element) {
@@ -198,24 +175,24 @@ std::vector<DomainDisk> domain_disks(const Topology& topology, const Xml& domain
     std::vector<DomainDisk> found;
     const auto known = all_disks(topology);
     for (const Xml& element : devices_and_firmware_disk(domain)) {
-        const Xml* source = element.child("source");
         const Xml* target = element.child("target");
-        if (!is_data_disk(element) || source == nullptr || target == nullptr) {
+        const Source source = is_data_disk(element) ? source_of(element) : Source();
+        if (!source.present || target == nullptr) {
             continue;
         }
-        DomainDisk disk{std::string(target->get("dev")), describe_source(source)};
+        DomainDisk disk{std::string(target->get("dev")), source.describe()};
         for (const Disk& each : known) {
-            if (is_disk_of(*source, each)) {
+            if (is_disk_of(source, each)) {
                 disk = {disk.device, each.name(), &each.lun, &each.volume};
             }
         }
         if (disk.lun != nullptr && disk.lun->is_datastore()) {
             const Xml& driver = child_or_empty(element, "driver");
-            disk.file = image_on(*disk.lun, source->get("file"));
+            disk.file = image_on(*disk.lun, source.file);
             disk.format = driver.has("type") ? driver.get("type") : "raw";
             disk.place = disk_name(*disk.lun, *disk.volume, disk.file);
         }
-        take_slice(*source, disk);
+        take_slice(source, disk);
         found.push_back(std::move(disk));
     }
     return found;
@@ -225,10 +202,10 @@ std::vector<std::string> whole_disks_on(const Lun& lun, const Volume& volume, co
     std::vector<std::string> names;
     const Xml* devices = domain.child("devices");
     for (const Xml& disk : devices == nullptr ? std::vector<Xml>{} : devices->children) {
-        const Xml* source = disk.child("source");
+        const Source source = source_of(disk);
         const Xml* target = disk.child("target");
-        if (is_data_disk(disk) && source != nullptr && target != nullptr && !lun.is_datastore() &&
-            source->child("slices") == nullptr && is_disk_of(*source, {lun, volume})) {
+        if (is_data_disk(disk) && target != nullptr && !lun.is_datastore() && !source.sliced &&
+            is_disk_of(source, {lun, volume})) {
             names.emplace_back(target->get("dev"));
         }
     }

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <twinsite/base/result.hpp>
+#include <twinsite/domain/source.hpp>
 #include <twinsite/site/domain.hpp>
 
 #include <cstdint>
@@ -10,6 +11,9 @@
 #include <vector>
 
 namespace twinsite::site {
+
+using domain::Source;
+using domain::source_of;
 
 /// A volume that a VM may open.
 struct Disk {
@@ -26,16 +30,16 @@ const Xml& child_or_empty(const Xml& parent, std::string_view name);
 const std::vector<Xml>& devices_of(const Xml& domain);
 
 /// Whether SOURCE has the IQN and LUN number of DISK, whatever its portal is.
-bool names_target_of(const Xml& source, const Disk& disk);
+bool names_target_of(const Source& source, const Disk& disk);
 
 /// A name that only the host can resolve to a LUN: a multipath alias, a volume of an iSCSI pool.
-bool is_opaque_source(const Xml& source);
+bool is_opaque_source(const Source& source);
 
 /// N of a device name that ends in -partN; 0 for a whole device.
 std::int64_t partition_of(std::string_view device);
 
 /// Sets offset and size of DISK. Not for a partition, whose start the XML does not give.
-void take_slice(const Xml& source, DomainDisk& disk);
+void take_slice(const Source& source, DomainDisk& disk);
 /// For two disks on the same storage.
 bool slices_overlap(const DomainDisk& one, const DomainDisk& other);
 
@@ -46,7 +50,7 @@ std::string fix_remedy(const Vm& vm);
 bool is_data_disk(const Xml& disk);
 
 /// With a target only through it: the mirror's device follows no VM to another host.
-bool is_disk_of(const Xml& source, const Disk& disk);
+bool is_disk_of(const Source& source, const Disk& disk);
 
 /// What udev calls a LUN on an initiator, or a partition of it: /dev/disk/by-path/
 /// ip-10.77.2.101:3260-iscsi-iqn.2026-11.example:red-lun-0-part1, after the adapter's own path.
@@ -54,9 +58,6 @@ bool is_session_disk_of(std::string_view device, const Disk& disk);
 
 /// The mirror's device, by its number or by the name that DRBD's udev rules give it.
 bool is_mirror_device_of(std::string_view device, const Disk& disk);
-
-/// A disk's <source>, which may be missing, for a sentence.
-std::string describe_source(const Xml* source);
 
 /// Of <memory> or <currentMemory>; 0 without the element.
 Result<std::uint64_t> bytes_of(const Xml* element);

@@ -22,12 +22,11 @@ std::string qemu_prefix(const Xml& domain) {
 
 std::vector<IscsiTimeout> unsuitable_iscsi_timeouts(const Xml& domain, bool anticipate) {
     if (std::ranges::none_of(devices_of(domain), [anticipate](const Xml& device) {
-            const Xml& source = child_or_empty(device, "source");
-            const bool movable = source.get("dev").find("/dm-uuid-mpath-") != std::string::npos ||
-                                 source.get("file").starts_with(datastore::mount_point(""));
+            const Source source = source_of(device);
+            const bool movable = source.device.find("/dm-uuid-mpath-") != std::string::npos ||
+                                 source.file.starts_with(datastore::mount_point(""));
             return is_data_disk(device) &&
-                   (source.get("protocol") == "iscsi" || source.get("mode") == "direct" ||
-                    (anticipate && movable));
+                   (source.is_iscsi() || source.mode == "direct" || (anticipate && movable));
         })) {
         return {};
     }

@@ -111,7 +111,7 @@ Status use_firmware_volume(Xml& domain) {
     for (Xml& device : domain.ensure("devices").children) {
         if (is_emulated_tpm(device)) {
             Xml& backend = device.ensure("backend");
-            if (backend.get("version") == "1.2" || backend.child("source") != nullptr) {
+            if (backend.get("version") == "1.2" || source_of(backend).present) {
                 return refuse("a TPM of version 2.0 without <source>");
             }
             backend.set("version", "2.0");

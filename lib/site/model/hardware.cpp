@@ -29,11 +29,12 @@ std::int64_t installed_memory_mib(const Xml& domain) {
     return static_cast<std::int64_t>(to_mib(bytes));
 }
 
-/// A running NIC on a libvirt network also names that network's bridge, so the order matters.
 std::string hardware_source(const Xml& device, std::string_view otherwise) {
-    for (const char* key : {"network", "bridge", "volume", "file", "dev", "name"}) {
-        if (const auto value = child_or_empty(device, "source").get(key); !value.empty()) {
-            return std::string(value);
+    const Source source = source_of(device);
+    for (const std::string& value :
+         {domain::uplink_of(device).name(), source.volume, source.file, source.name}) {
+        if (!value.empty()) {
+            return value;
         }
     }
     return std::string(otherwise);

@@ -2,11 +2,10 @@
 
 #include <twinsite/base/canonical.hpp>
 #include <twinsite/base/text.hpp>
+#include <twinsite/domain/references.hpp>
 #include <twinsite/site/datastore.hpp>
 #include <twinsite/site/firmware_state.hpp>
 #include <twinsite/site/storage_references.hpp>
-
-#include <fmt/format.h>
 
 #include <algorithm>
 
@@ -16,37 +15,23 @@ namespace {
 
 using ReferenceKind = StorageReference::Kind;
 
-void collect_sources(const Xml& element, std::vector<StorageReference>& found) {
-    for (const Xml& child : element.children) {
-        collect_sources(child, found);
-    }
-    if (element.name != "source") {
-        return;
-    }
+void collect_from_source(const Source& source, std::vector<StorageReference>& found) {
     DomainDisk slice;
-    take_slice(element, slice);
-    const auto add = [&](ReferenceKind kind, std::string_view name) {
+    take_slice(source, slice);
+    const auto add = [&](ReferenceKind kind, const std::string& name) {
         if (!name.empty()) {
-            found.push_back({kind, std::string(name), std::string(element.get("pool")),
-                             slice.offset, slice.bytes});
+            found.push_back({kind, name, source.pool, slice.offset, slice.bytes});
         }
     };
-    if (const std::string name(element.get("name")); element.get("protocol") == "iscsi") {
-        add(ReferenceKind::iscsi, name.find('/') == std::string::npos ? name + "/0" : name);
+    if (source.is_iscsi()) {
+        add(ReferenceKind::iscsi, source.name == source.iqn() ? source.name + "/0" : source.name);
     }
-    add(ReferenceKind::block, element.get("dev"));
-    add(element.get("file").starts_with("/dev/") ? ReferenceKind::block : ReferenceKind::file,
-        element.get("file"));
-    add(ReferenceKind::file, trim(child_or_empty(element, "path").text));
-    add(ReferenceKind::directory, element.get("dir"));
-    add(ReferenceKind::pool_volume, element.get("volume"));
-    if (const Xml* adapter = element.child("adapter")) {
-        const std::string_view host = adapter->get("name");
-        const Xml& address = child_or_empty(element, "address");
-        add(ReferenceKind::scsi_device,
-            fmt::format("{}:{}:{}:{}", host.substr(host.find_last_not_of("0123456789") + 1),
-                        address.get("bus"), address.get("target"), address.get("unit")));
-    }
+    add(ReferenceKind::block, source.device);
+    add(source.file.starts_with("/dev/") ? ReferenceKind::block : ReferenceKind::file, source.file);
+    add(ReferenceKind::file, source.memory_file);
+    add(ReferenceKind::directory, source.directory);
+    add(ReferenceKind::pool_volume, source.volume);
+    add(ReferenceKind::scsi_device, source.scsi_address);
 }
 
 /// ARGUMENT is a path, a list of options or JSON.
@@ -88,7 +73,7 @@ bool is_any_device_of(const std::string& path, const Disk& disk, std::string_vie
         return replica.node == node && canonical_device(replica.disk) == canonical_device(path);
     };
     return mentions_target_of(path, disk) || is_mirror_device_of(path, disk) ||
-           is_disk_of({"source", {{"dev", path}}, {}}, disk) ||
+           is_disk_of({.device = path}, disk) ||
            std::ranges::any_of(disk.volume.replicas, is_backing_disk);
 }
 
@@ -96,13 +81,12 @@ bool is_any_device_of(const std::string& path, const Disk& disk, std::string_vie
 
 std::vector<StorageReference> storage_references(const Xml& domain) {
     std::vector<StorageReference> found;
-    for (const Xml& device : devices_and_firmware_disk(domain)) {
-        if (device.name != "interface") { // its <source dev> is a network device
-            collect_sources(device, found);
-        }
+    Xml outline{"domain", {}, {child_or_empty(domain, "metadata")}};
+    for (const auto& reference :
+         domain::references_of(domain::View(&domain), domain::View(firmware_disk(outline)))) {
+        collect_from_source(reference.source, found);
     }
     for (const Xml& setting : child_or_empty(domain, "os").children) {
-        collect_sources(setting, found);
         if (trim(setting.text).starts_with('/')) {
             found.push_back({ReferenceKind::file, std::string(trim(setting.text))});
         }

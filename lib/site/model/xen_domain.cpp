@@ -157,7 +157,7 @@ void adapt_to_xen(Xml& domain) {
     auto& devices = domain.ensure("devices").children;
     // Only an emulated drive can be empty. PV and PVH guests do not need QEMU.
     std::erase_if(devices, [&](const Xml& device) {
-        return device.get("device") == "cdrom" && device.child("source") == nullptr &&
+        return device.get("device") == "cdrom" && !source_of(device).present &&
                !is_emulated_xen_drive(domain, device);
     });
     for (Xml& device : devices) {

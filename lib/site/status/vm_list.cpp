@@ -1,6 +1,7 @@
 #include <twinsite/base/markup.hpp>
 #include <twinsite/base/table.hpp>
 #include <twinsite/base/text.hpp>
+#include <twinsite/domain/source.hpp>
 #include <twinsite/site/domain.hpp>
 #include <twinsite/site/ids.hpp>
 #include <twinsite/site/vm_list.hpp>
@@ -58,13 +59,10 @@ std::vector<ListedNetwork> networks_of(const Xml& domain) {
         if (card.name != "interface") {
             continue;
         }
-        const Xml* source = card.child("source");
         const Xml* mac = card.child("mac");
-        std::string name(card.get("type"));
-        for (const char* place : {"dev", "bridge", "network"}) {
-            if (source != nullptr && source->has(place)) {
-                name = source->get(place);
-            }
+        std::string name = domain::uplink_of(card).name();
+        if (name.empty()) {
+            name = card.get("type");
         }
         networks.push_back({name, std::string(mac == nullptr ? "" : mac->get("address"))});
     }

@@ -1,5 +1,5 @@
 #include <twinsite/base/markup.hpp>
-#include <twinsite/site/xml.hpp>
+#include <twinsite/base/xml_value.hpp>
 
 #include <algorithm>
 
