@@ -3,6 +3,7 @@
 #include <twinsite/alerts/recipients.hpp>
 #include <twinsite/base/text.hpp>
 #include <twinsite/site/ids.hpp>
+#include <twinsite/site/storage.hpp>
 #include <twinsite/xml/document.hpp>
 
 #include <fmt/format.h>
@@ -136,7 +137,8 @@ std::string home_left(const Event& event, const site::Topology& topology) {
     if (event.task == "promote") {
         // A converged LUN is normally promoted in both sites.
         const bool converged = std::ranges::any_of(topology.luns, [&](const site::Lun& lun) {
-            return lun.converged() && site::mirror_id(lun.name) == event.resource;
+            return !site::capabilities_of(lun).fails_over &&
+                   site::mirror_id(lun.name) == event.resource;
         });
         return converged ? "" : away(topology.luns, site::mirror_id);
     }

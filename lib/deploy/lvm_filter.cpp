@@ -2,6 +2,7 @@
 #include <twinsite/block/switch_name.hpp>
 #include <twinsite/deploy/lvm_filter.hpp>
 #include <twinsite/multipath/configuration.hpp>
+#include <twinsite/site/storage.hpp>
 
 #include <fmt/format.h>
 #include <regex.h>
@@ -61,10 +62,10 @@ std::vector<std::string> multipath_devices_on(const site::Topology& topology,
     std::set<std::string> patterns;
     const site::Node* known = topology.node(node);
     for (const site::Lun& lun : topology.luns) {
-        if (lun.multipath() && known != nullptr && known->compute) {
+        if (site::capabilities_of(lun).several_paths && known != nullptr && known->compute) {
             patterns.insert(fmt::format("{}/*", multipath::link_directory));
         }
-        if (lun.multipath() && lun.has_replica_on(node)) {
+        if (site::capabilities_of(lun).several_paths && lun.has_replica_on(node)) {
             patterns.insert(fmt::format("/dev/mapper/{}*", block::switch_prefix));
         }
     }

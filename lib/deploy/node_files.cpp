@@ -2,6 +2,7 @@
 #include <twinsite/deploy/node_files.hpp>
 #include <twinsite/site/domain_edit.hpp>
 #include <twinsite/site/render.hpp>
+#include <twinsite/site/storage.hpp>
 
 #include <fmt/format.h>
 
@@ -19,7 +20,8 @@ constexpr unsigned private_mode = 0600;
 std::set<std::string> secrets_of(const site::Topology& topology, const site::Node& node) {
     std::set<std::string> files;
     for (const site::Lun& lun : topology.luns) {
-        if (lun.multipath() && node.compute && !lun.target.chap_secret_file.empty()) {
+        if (site::capabilities_of(lun).several_paths && node.compute &&
+            !lun.target.chap_secret_file.empty()) {
             files.insert(lun.target.chap_secret_file);
         }
     }

@@ -3,6 +3,7 @@
 #include <twinsite/base/text.hpp>
 #include <twinsite/deploy/requirements.hpp>
 #include <twinsite/domain/source.hpp>
+#include <twinsite/site/storage.hpp>
 
 #include <fmt/format.h>
 
@@ -26,7 +27,7 @@ public:
         if (lun.has_member(node_.name)) {
             drbd_version(subject, lun.mirror.drbd);
         }
-        if (!lun.has_replica_on(node_.name) || !lun.has_target()) {
+        if (!lun.has_replica_on(node_.name) || !site::capabilities_of(lun).iscsi) {
             return;
         }
         if (lun.target.implementation == "tgt" && host_.lacks_tgt) {
@@ -142,7 +143,7 @@ private:
 
 bool may_host(const site::Topology& topology, const site::Node& node, const site::Vm& vm) {
     return node.compute && std::ranges::none_of(topology.luns, [&](const site::Lun& lun) {
-               return lun.converged() && !lun.has_replica_on(node.name) &&
+               return !site::capabilities_of(lun).fails_over && !lun.has_replica_on(node.name) &&
                       std::ranges::count(vm.luns, lun.name) > 0;
            });
 }

@@ -1,5 +1,6 @@
+#include "lib/site/storage/driver.hpp"
+
 #include <twinsite/base/text.hpp>
-#include <twinsite/domain/editor.hpp>
 #include <twinsite/site/addition.hpp>
 #include <twinsite/site/domain.hpp>
 
@@ -248,7 +249,7 @@ Result<Lun> new_lun(const Topology& topology, const LunWish& wish) {
 }
 
 Status may_change_volumes(const Lun& lun) {
-    if (lun.datastore) {
+    if (capabilities_of(lun).image_files) {
         return fail(ErrorKind::conflict,
                     lun.name + " is a datastore: it holds image files, not volumes");
     }
@@ -315,18 +316,11 @@ Result<Vm> new_vm(const Topology& topology, const VmWish& wish, const Xml& domai
 }
 
 std::string source_name(const Lun& lun, const Volume& volume) {
-    if (lun.multipath()) {
-        return multipath_device(lun, volume);
-    }
-    return lun.converged() ? volume.device : fmt::format("{}/{}", lun.target.iqn, volume.number);
+    return driver_of(lun).source_name({lun, volume}, "");
 }
 
 void set_source(Xml& disk, const Lun& lun, const Volume& volume) {
-    if (lun.converged() || lun.multipath()) {
-        domain::set_block_device(disk, source_name(lun, volume));
-    } else {
-        domain::set_iscsi_volume(disk, source_name(lun, volume), lun.address.ip);
-    }
+    set_disk_source(disk, lun, volume, "");
 }
 
 } // namespace twinsite::site

@@ -1,5 +1,6 @@
 #include "lib/site/model/domain_elements.hpp"
 #include "lib/site/model/domain_settings.hpp"
+#include "lib/site/storage/driver.hpp"
 
 #include <twinsite/base/text.hpp>
 #include <twinsite/base/vm_conventions.hpp>
@@ -110,12 +111,12 @@ Result<DiskMove> plan_disk_move(const Topology& topology, const Vm& vm, const Xm
                                 const std::string& device, const Lun& lun, const Volume& volume,
                                 const std::string& file) {
     TRY(file.empty() ? check_unused(topology, lun, volume) : Status());
-    TRY(lun.multipath() || lun.is_datastore() ? check_uncached(vm, domain, device) : Status());
+    TRY(capabilities_of(lun).needs_direct_io ? check_uncached(vm, domain, device) : Status());
     DiskMove move{.vm = vm.name,
                   .host = {},
                   .device = device,
                   .to = disk_name(lun, volume, file),
-                  .source = file.empty() ? source_name(lun, volume) : image_path(lun, file),
+                  .source = driver_of(lun).source_name({lun, volume}, file),
                   .home = lun.home};
     const auto disks = domain_disks(topology, domain);
     // A disk that is not recognized may be on any of them.
@@ -188,7 +189,7 @@ Xml* disk_called(Xml& domain, std::string_view device) {
 }
 
 Xml moved_disk(Xml disk, const DiskMove& move, const Lun& lun, const Volume& volume) {
-    if (lun.is_datastore()) {
+    if (capabilities_of(lun).image_files) {
         set_image_source(disk, lun, move.to.substr(move.to.find('/') + 1));
         return disk;
     }

@@ -4,8 +4,10 @@
 
 #include <twinsite/domain/editor.hpp>
 #include <twinsite/site/addition.hpp>
+#include <twinsite/site/datastore.hpp>
 #include <twinsite/site/domain_edit.hpp>
 #include <twinsite/site/firmware_state.hpp>
+#include <twinsite/site/storage.hpp>
 #include <twinsite/site/xen.hpp>
 
 #include <fmt/format.h>
@@ -88,25 +90,41 @@ void apply_failover_settings(Xml& domain) {
     }
 }
 
-void attach_volume(Xml& domain, const Lun& lun, const Volume& volume) {
+void attach_disk(Xml& domain, const Lun& lun, const Volume& volume, std::string_view file) {
     auto& devices = domain.ensure("devices").children;
     auto disk = std::ranges::find_if(devices, [&](const Xml& device) {
-        return is_data_disk(device) && is_disk_of(source_of(device), {lun, volume});
+        const Source source = source_of(device);
+        return is_data_disk(device) && is_disk_of(source, {lun, volume}) &&
+               image_on(lun, source.file) == file;
     });
-    if (disk == devices.end()) {
+    const bool is_attached = disk != devices.end();
+    if (!is_attached) {
         disk = std::ranges::find_if(devices, is_data_disk);
-        if (disk == devices.end()) {
-            const Xml target = is_xen_domain(domain)
-                                   ? unused_xen_target(domain)
-                                   : Xml{"target", {{"dev", "vda"}, {"bus", "virtio"}}, {}};
-            disk = devices.insert(disk, Xml{"disk", {}, {target}});
-        }
-        set_source(*disk, lun, volume);
     }
-    std::erase_if(disk->children, [](const Xml& part) { return part.name == "backingStore"; });
+    if (disk == devices.end()) {
+        const Xml target = is_xen_domain(domain)
+                               ? unused_xen_target(domain)
+                               : Xml{"target", {{"dev", "vda"}, {"bus", "virtio"}}, {}};
+        disk = devices.insert(disk, Xml{"disk", {}, {target}});
+    }
     Xml& driver = disk_driver(*disk);
-    driver.set("type", "raw");
-    std::erase_if(driver.children, [](const Xml& part) { return part.name == "metadata_cache"; });
+    if (file.empty()) {
+        driver.set("type", "raw");
+        std::erase_if(driver.children,
+                      [](const Xml& part) { return part.name == "metadata_cache"; });
+    }
+    if (!is_attached || !file.empty()) { // a volume keeps its slice
+        set_disk_source(*disk, lun, volume, file);
+    }
+    domain::set_plain_contents(*disk);
+}
+
+void attach_volume(Xml& domain, const Lun& lun, const Volume& volume) {
+    attach_disk(domain, lun, volume, "");
+}
+
+void attach_image(Xml& domain, const Lun& lun, std::string_view file) {
+    attach_disk(domain, lun, lun.volumes.front(), file);
 }
 
 void set_firmware_volume(Xml& domain, const Lun& lun, const Volume& volume) {

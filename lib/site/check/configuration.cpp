@@ -8,6 +8,7 @@
 #include <twinsite/site/check.hpp>
 #include <twinsite/site/cib_values.hpp>
 #include <twinsite/site/ids.hpp>
+#include <twinsite/site/storage.hpp>
 #include <twinsite/site/utilization.hpp>
 
 #include <fmt/format.h>
@@ -67,7 +68,7 @@ void check_stickiness(const Topology& topology, const Xml& cib, std::vector<Find
     };
     const Scores scores = scores_for(topology.policy);
     for (const Lun& lun : topology.luns) {
-        if (lun.converged()) {
+        if (!capabilities_of(lun).fails_over) {
             continue;
         }
         const std::string id = lun_group_id(lun.name);

@@ -7,6 +7,7 @@
 #include <twinsite/base/copy_scores.hpp>
 #include <twinsite/base/text.hpp>
 #include <twinsite/site/ids.hpp>
+#include <twinsite/site/storage.hpp>
 
 #include <fmt/format.h>
 
@@ -130,7 +131,7 @@ private:
     /// promoted, and to stop before the mirror is demoted.
     [[nodiscard]] bool must_bind(std::string_view id) const {
         const OurResource* found = ours_.find(id);
-        return found != nullptr && found->mirror && found->lun->converged();
+        return found != nullptr && found->mirror && !capabilities_of(*found->lun).fails_over;
     }
     [[nodiscard]] bool should_be_free(std::string_view id) const {
         return ours_.find(id) != nullptr && !must_bind(id);

@@ -1,6 +1,7 @@
 #include <twinsite/base/text.hpp>
 #include <twinsite/site/check.hpp>
 #include <twinsite/site/corosync_text.hpp>
+#include <twinsite/site/storage.hpp>
 #include <twinsite/site/times.hpp>
 
 #include <fmt/format.h>
@@ -79,8 +80,9 @@ std::int64_t votes_of(const Topology& topology, std::string_view site) {
 /// keep-home lets both sides go on because each holds half of all votes, so that the other cannot
 /// have the quorum. A side with less has to stand still until it sees the other again.
 void check_keep_home(const Topology& topology, std::vector<Finding>& findings) {
-    const bool promised = std::any_of(topology.luns.begin(), topology.luns.end(),
-                                      [](const Lun& lun) { return !lun.converged(); });
+    const bool promised =
+        std::any_of(topology.luns.begin(), topology.luns.end(),
+                    [](const Lun& lun) { return capabilities_of(lun).fails_over; });
     if (topology.policy.isolation != Isolation::keep_home || topology.sites.size() != 2 ||
         !promised) {
         return;

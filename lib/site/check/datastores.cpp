@@ -7,6 +7,7 @@
 #include <twinsite/base/datastore_layout.hpp>
 #include <twinsite/base/text.hpp>
 #include <twinsite/site/ids.hpp>
+#include <twinsite/site/storage.hpp>
 
 #include <fmt/format.h>
 
@@ -61,7 +62,8 @@ void check_datastore_mount(const Lun& lun, const NodeState& node, const ClusterS
 void check_datastore_networks(const Topology& topology, std::vector<Finding>& findings) {
     for (const Lun& lun : topology.luns) {
         for (const Node& node : topology.nodes) {
-            if (lun.is_datastore() && (node.compute || lun.has_replica_on(node.name)) &&
+            if (capabilities_of(lun).image_files &&
+                (node.compute || lun.has_replica_on(node.name)) &&
                 addresses_in_subnet(node, lun.address).empty()) {
                 findings.push_back(
                     {"datastore-unreachable", Severity::error, "/luns/" + lun.name + "/address",

@@ -1,6 +1,6 @@
 #include "lib/site/check/datastores.hpp"
-#include "lib/site/model/address_bits.hpp"
 #include "lib/site/model/domain_elements.hpp"
+#include "lib/site/storage/driver.hpp"
 
 #include <twinsite/base/text.hpp>
 #include <twinsite/domain/editor.hpp>
@@ -66,37 +66,25 @@ void check_memory(const Vm& vm, const Xml& domain, std::vector<Finding>& finding
 /// The disk whose device a VM opens on its own host though it has a target.
 const Disk* bypassed_target(const Source& source, const std::vector<Disk>& disks) {
     const auto found = std::find_if(disks.begin(), disks.end(), [&](const Disk& disk) {
-        return disk.lun.has_target() && is_mirror_device_of(source.device, disk);
+        return capabilities_of(disk.lun).iscsi && is_mirror_device_of(source.device, disk);
     });
     return found == disks.end() ? nullptr : &*found;
 }
 
 /// Whether SOURCE may be one of OWN under a name that only its host can resolve.
 bool may_be_any_of(const Source& source, const std::vector<Disk>& own) {
-    const std::string portal = source.server().name;
-    return std::ranges::any_of(own, [&](const Disk& disk) {
-        return disk.lun.has_target() && !disk.lun.multipath() &&
-               (is_opaque_source(source) ||
-                (names_target_of(source, disk) && !portal.empty() && address_bits(portal).empty()));
-    });
+    return std::ranges::any_of(
+        own, [&](const Disk& disk) { return driver_of(disk.lun).may_match(source, disk); });
 }
 
 std::string source_remedy(const Disk& disk) {
-    return disk.lun.multipath()
-               ? fmt::format("Use <disk type='block'> with <source dev='{}'/>.",
-                             multipath_device(disk.lun, disk.volume))
-               : fmt::format("Use the target: <source protocol='iscsi' name='{}/{}'><host "
-                             "name='{}'/></source>.",
-                             disk.lun.target.iqn, disk.volume.number, disk.lun.address.ip);
+    return driver_of(disk.lun).source_remedy(disk);
 }
 
 /// The disk with fixed portals that SOURCE refers to by anything but its multipath device.
 const Disk* bypassed_multipath(const Source& source, const std::vector<Disk>& disks) {
-    const auto found = std::ranges::find_if(disks, [&](const Disk& disk) {
-        return disk.lun.multipath() &&
-               (is_disk_of(source, disk) || names_target_of(source, disk)) &&
-               source.device != multipath_device(disk.lun, disk.volume);
-    });
+    const auto found = std::ranges::find_if(
+        disks, [&](const Disk& disk) { return driver_of(disk.lun).bypasses_paths(source, disk); });
     return found == disks.end() ? nullptr : &*found;
 }
 
@@ -214,10 +202,10 @@ std::vector<Finding> check_initiator(const Topology& topology, const Vm& vm, con
             const Source source = source_of(element);
             return is_data_disk(element) &&
                    std::any_of(disks.begin(), disks.end(), [&](const Disk& disk) {
-                       return &disk.lun == &lun && is_session_disk_of(source.device, disk);
+                       return &disk.lun == &lun && driver_of(lun).times_out(source, disk);
                    });
         };
-        if (devices == nullptr || !lun.has_target() || lun.multipath() ||
+        if (devices == nullptr ||
             std::none_of(devices->children.begin(), devices->children.end(), opens)) {
             continue;
         }

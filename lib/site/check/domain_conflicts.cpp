@@ -6,6 +6,7 @@
 #include <twinsite/site/datastore.hpp>
 #include <twinsite/site/domain_check.hpp>
 #include <twinsite/site/firmware_state.hpp>
+#include <twinsite/site/storage.hpp>
 #include <twinsite/site/xen.hpp>
 
 #include <fmt/format.h>
@@ -90,14 +91,15 @@ void check_disk_overlaps(const Topology& topology, const std::vector<VmDomain>& 
 /// A host has one multipath device for a volume, and removes it when a VM stops.
 void check_multipath_sharing(const Topology& topology, const std::vector<VmDomain>& domains,
                              std::vector<Finding>& findings) {
-    if (std::ranges::none_of(topology.luns, &Lun::multipath)) {
+    if (std::ranges::all_of(topology.luns,
+                            [](const Lun& lun) { return capabilities_of(lun).shared_disks; })) {
         return;
     }
     std::map<const Volume*, const Vm*> users;
     for (const auto& [vm, domain] : domains) {
         for (const DomainDisk& disk : domain_disks(topology, domain)) {
             const Vm* first = users.emplace(disk.volume, &vm).first->second;
-            if (disk.lun != nullptr && disk.lun->multipath() && first != &vm) {
+            if (disk.lun != nullptr && !capabilities_of(*disk.lun).shared_disks && first != &vm) {
                 findings.push_back(
                     {"vm-disks-overlap", Severity::error, vm.config,
                      fmt::format("{} and {} both use {}, but VMs cannot share a volume of a LUN "

@@ -1,5 +1,7 @@
 #include "lib/site/check/grants.hpp"
 
+#include <twinsite/site/storage.hpp>
+
 #include <fmt/format.h>
 
 #include <set>
@@ -10,14 +12,14 @@ namespace {
 
 Finding finding_without_grants(const Lun& lun) {
     const std::string where = "/luns/" + lun.name;
-    if (lun.converged() || lun.target.implementation == "tgt") {
+    if (!capabilities_of(lun).iscsi || lun.target.implementation == "tgt") {
         return {
             "grants-unavailable", Severity::notice, where,
             fmt::format("{} cannot lock out a second instance of a VM, because {}; its disks are "
                         "protected only by node fencing and, where enabled, the libvirt hook",
                         lun.name,
-                        lun.converged() ? "VMs open its DRBD devices directly"
-                                        : "it is exported by tgt"),
+                        !capabilities_of(lun).iscsi ? "VMs open its DRBD devices directly"
+                                                    : "it is exported by tgt"),
             "Set the meta attribute libvirt_hook=true on its VMs, or export the LUN with LIO."};
     }
     const std::string last_steps = fmt::format(
@@ -45,7 +47,7 @@ std::vector<Finding> check_grants(const Topology& topology) {
     std::vector<Finding> findings;
     for (const Lun& lun : topology.luns) {
         if (lun.has_grants() ? !lun.target.grant_enforce
-                             : used.contains(lun.name) && !lun.datastore) {
+                             : used.contains(lun.name) && !capabilities_of(lun).image_files) {
             findings.push_back(finding_without_grants(lun));
             // LIO's session timeouts can be shortened only in an ACL.
             if (lun.target.portals.size() > 1 && lun.target.initiators.empty()) {

@@ -7,6 +7,7 @@
 #include <twinsite/base/text.hpp>
 #include <twinsite/site/check.hpp>
 #include <twinsite/site/ids.hpp>
+#include <twinsite/site/storage.hpp>
 
 #include <fmt/format.h>
 
@@ -179,7 +180,7 @@ private:
         const bool closed = lun.promoted_on.empty()
                                 ? lun.presented_on.empty()
                                 : std::ranges::count(lun.presented_on, lun.promoted_on) == 0;
-        if (!lun.lun->multipath() || portals == nullptr || !closed) {
+        if (!capabilities_of(*lun.lun).several_paths || portals == nullptr || !closed) {
             return {};
         }
         if (portals->disabled) {

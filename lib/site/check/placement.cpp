@@ -9,6 +9,7 @@
 #include <twinsite/site/domain_check.hpp>
 #include <twinsite/site/finding.hpp>
 #include <twinsite/site/placement_rules.hpp>
+#include <twinsite/site/storage.hpp>
 #include <twinsite/site/topology.hpp>
 
 #include <arpa/inet.h>
@@ -138,7 +139,7 @@ void check_mirrors(const Topology& topology, std::vector<Finding>& findings) {
                  fmt::format("{} has no copy in its home site {}", lun.name, lun.home),
                  fmt::format("Put a copy on a storage node of {}, or change the home.", lun.home)});
         }
-        if (lun.converged() && lun.mirror.protocol != "C") {
+        if (!capabilities_of(lun).fails_over && lun.mirror.protocol != "C") {
             findings.push_back(
                 {"schema-invalid", Severity::error,
                  fmt::format("/luns/{}/mirror/protocol", lun.name),
@@ -226,7 +227,7 @@ void check_purity(const Topology& topology, std::vector<Finding>& findings) {
 /// keep-home without a third vote. A LUN behind iSCSI goes on alone then; a converged one must not.
 void check_converged(const Topology& topology, std::vector<Finding>& findings) {
     for (const Lun& lun : topology.luns) {
-        if (lun.converged()) {
+        if (!capabilities_of(lun).fails_over) {
             findings.push_back(
                 {"isolation-policy-incomplete", Severity::warning,
                  fmt::format("/luns/{}", lun.name),
@@ -279,7 +280,7 @@ void check_arbitrated(const Topology& topology, std::vector<Finding>& findings) 
         }
     }
     for (const Lun& lun : topology.luns) {
-        if (lun.converged()) {
+        if (!capabilities_of(lun).fails_over) {
             refuse(fmt::format("/luns/{}", lun.name),
                    fmt::format("{} is promoted on both sides: in a network partition, one side "
                                "continues and I/O is suspended on the other",
@@ -333,7 +334,7 @@ void check_policy(const Topology& topology, std::vector<Finding>& findings) {
         }
     }
     for (const Lun& lun : topology.luns) {
-        if (lun.mirror.protocol != "C" && !lun.converged()) {
+        if (lun.mirror.protocol != "C" && capabilities_of(lun).fails_over) {
             findings.push_back({"isolation-policy-incomplete", Severity::error,
                                 fmt::format("/luns/{}/mirror/protocol", lun.name),
                                 fmt::format("isolation \"{}\" needs protocol C: with {} an "
@@ -358,10 +359,10 @@ std::vector<Finding> check_placement(const Topology& topology) {
 
 std::vector<Finding> check(const Topology& topology) {
     std::vector<Finding> findings = check_identities(topology);
-    for (auto part : {check_values(topology), check_placement(topology), check_votes(topology),
-                      check_placement_rules(topology), check_capacity(topology),
-                      check_grants(topology), check_hypervisor(topology),
-                      check_migration_timeouts(topology)}) {
+    for (auto part :
+         {check_values(topology), check_placement(topology), check_votes(topology),
+          check_placement_rules(topology), check_capacity(topology), check_grants(topology),
+          check_hypervisor(topology), check_migration_timeouts(topology)}) {
         findings.insert(findings.end(), part.begin(), part.end());
     }
     check_datastore_networks(topology, findings);

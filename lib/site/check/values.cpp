@@ -5,6 +5,7 @@
 #include <twinsite/base/canonical.hpp>
 #include <twinsite/base/text.hpp>
 #include <twinsite/base/value_rules.hpp>
+#include <twinsite/site/storage.hpp>
 
 #include <arpa/inet.h>
 #include <fmt/format.h>
@@ -257,11 +258,11 @@ private:
                   fmt::format("{}/clients/{}/chap_user", path, i),
                   "Use up to 255 printable ASCII characters.");
         }
-        if (lun.has_grants() &&
-            (lun.target.grant_port == 3260 ||
-             (lun.multipath() && std::ranges::any_of(topology_.luns, [&](const Lun& each) {
-                  return each.mirror.port == lun.target.grant_port;
-              })))) {
+        if (lun.has_grants() && (lun.target.grant_port == 3260 ||
+                                 (capabilities_of(lun).several_paths &&
+                                  std::ranges::any_of(topology_.luns, [&](const Lun& each) {
+                                      return each.mirror.port == lun.target.grant_port;
+                                  })))) {
             reject(path + "/grant_port", "iSCSI or DRBD uses this port", "Choose another port.");
         }
     }

@@ -1,5 +1,5 @@
-#include "lib/site/model/address_bits.hpp"
 #include "lib/site/model/domain_elements.hpp"
+#include "lib/site/storage/driver.hpp"
 
 #include <twinsite/base/canonical.hpp>
 #include <twinsite/base/scsi_identity.hpp>
@@ -14,31 +14,6 @@
 
 namespace twinsite::site {
 
-namespace {
-
-bool is_network_disk_of(const Source& source, const Disk& disk) {
-    if (!names_target_of(source, disk)) {
-        return false;
-    }
-    const domain::Server host = source.server();
-    return (host.port.empty() || host.port == "3260") &&
-           std::ranges::any_of(disk.lun.service_ips(), [&](const std::string& ip) {
-               return address_bits(host.name) == address_bits(ip);
-           });
-}
-
-std::string_view whole_device(std::string_view device) {
-    return partition_of(device) == 0 ? device : device.substr(0, device.rfind("-part"));
-}
-
-/// The names that udev and multipath derive from the NAA identifier of a LUN.
-bool is_wwid_of(std::string_view device, const Disk& disk) {
-    return (device.starts_with("/dev/disk/by-id/") || device.starts_with("/dev/mapper/")) &&
-           whole_device(device).ends_with(wwid_of(disk.lun, disk.volume).substr(1));
-}
-
-} // namespace
-
 const Xml& child_or_empty(const Xml& parent, std::string_view name) {
     static const Xml empty{};
     const Xml* child = parent.child(name);
@@ -52,6 +27,10 @@ const std::vector<Xml>& devices_of(const Xml& domain) {
 bool names_target_of(const Source& source, const Disk& disk) {
     return source.is_iscsi() && source.name.starts_with(disk.lun.target.iqn) &&
            source.iqn() == disk.lun.target.iqn && source.lun() == disk.volume.number;
+}
+
+std::string_view whole_device(std::string_view device) {
+    return partition_of(device) == 0 ? device : device.substr(0, device.rfind("-part"));
 }
 
 bool is_opaque_source(const Source& source) {
@@ -122,18 +101,12 @@ bool is_mirror_device_of(std::string_view device, const Disk& disk) {
     const auto& [lun, volume] = disk;
     const std::string by_name = fmt::format("/dev/drbd/by-res/{}", lun.name);
     const bool only = volume.name.empty();
-    return device == volume.device || (only && device == by_name) ||
+    return (!device.empty() && device == volume.device) || (only && device == by_name) ||
            device == fmt::format("{}/{}", by_name, only ? 0 : volume.number);
 }
 
 bool is_disk_of(const Source& source, const Disk& disk) {
-    if (disk.lun.is_datastore()) {
-        return !image_on(disk.lun, source.file).empty();
-    }
-    return disk.lun.converged()
-               ? is_mirror_device_of(source.device, disk)
-               : is_network_disk_of(source, disk) || is_session_disk_of(source.device, disk) ||
-                     is_wwid_of(source.device, disk);
+    return driver_of(disk.lun).matches(source, disk);
 }
 
 Result<std::uint64_t> bytes_of(const Xml* element) {
@@ -186,7 +159,7 @@ std::vector<DomainDisk> domain_disks(const Topology& topology, const Xml& domain
                 disk = {disk.device, each.name(), &each.lun, &each.volume};
             }
         }
-        if (disk.lun != nullptr && disk.lun->is_datastore()) {
+        if (disk.lun != nullptr && capabilities_of(*disk.lun).image_files) {
             const Xml& driver = child_or_empty(element, "driver");
             disk.file = image_on(*disk.lun, source.file);
             disk.format = driver.has("type") ? driver.get("type") : "raw";
@@ -204,8 +177,8 @@ std::vector<std::string> whole_disks_on(const Lun& lun, const Volume& volume, co
     for (const Xml& disk : devices == nullptr ? std::vector<Xml>{} : devices->children) {
         const Source source = source_of(disk);
         const Xml* target = disk.child("target");
-        if (is_data_disk(disk) && target != nullptr && !lun.is_datastore() && !source.sliced &&
-            is_disk_of(source, {lun, volume})) {
+        if (is_data_disk(disk) && target != nullptr && !capabilities_of(lun).image_files &&
+            !source.sliced && is_disk_of(source, {lun, volume})) {
             names.emplace_back(target->get("dev"));
         }
     }

@@ -35,6 +35,8 @@ bool names_target_of(const Source& source, const Disk& disk);
 /// A name that only the host can resolve to a LUN: a multipath alias, a volume of an iSCSI pool.
 bool is_opaque_source(const Source& source);
 
+/// DEVICE without a trailing -partN.
+std::string_view whole_device(std::string_view device);
 /// N of a device name that ends in -partN; 0 for a whole device.
 std::int64_t partition_of(std::string_view device);
 

@@ -1,9 +1,9 @@
 #include "lib/site/model/ours.hpp"
 
 #include "lib/site/model/pacemaker_syntax.hpp"
+#include "lib/site/storage/driver.hpp"
 
 #include <twinsite/base/text.hpp>
-#include <twinsite/site/datastore.hpp>
 #include <twinsite/site/ids.hpp>
 #include <twinsite/site/topology_fields.hpp>
 
@@ -75,23 +75,11 @@ NameSet stated_names() {
 } // namespace
 
 std::vector<std::string> service_resources(const Lun& lun) {
-    if (lun.converged()) {
-        return {};
-    }
-    if (lun.multipath()) {
-        return {target_id(lun.name)};
-    }
-    return {address_id(lun.name), target_id(lun.name)};
+    return driver_of(lun).service_ids(lun);
 }
 
 std::vector<std::string> cloned_resources(const Lun& lun) {
-    if (lun.multipath()) {
-        return {portals_id(lun.name), initiator_id(lun.name)};
-    }
-    if (lun.is_datastore()) {
-        return {mount_id(lun.name)};
-    }
-    return {};
+    return driver_of(lun).clone_ids(lun);
 }
 
 OurResources::OurResources(const Topology& topology) {

@@ -2,6 +2,8 @@
 
 #include "lib/site/model/scores.hpp"
 
+#include <twinsite/site/storage.hpp>
+
 #include <algorithm>
 #include <map>
 #include <numeric>
@@ -156,7 +158,7 @@ Reach::Reach(const Topology& topology)
         }
     }
     for (const Lun& lun : topology.luns) {
-        if (lun.converged()) {
+        if (!capabilities_of(lun).fails_over) {
             converged_.emplace(lun.name, &lun);
         }
     }

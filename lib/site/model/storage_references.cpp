@@ -5,6 +5,7 @@
 #include <twinsite/domain/references.hpp>
 #include <twinsite/site/datastore.hpp>
 #include <twinsite/site/firmware_state.hpp>
+#include <twinsite/site/storage.hpp>
 #include <twinsite/site/storage_references.hpp>
 
 #include <algorithm>
@@ -110,7 +111,8 @@ std::vector<DomainDisk> disks_named_by(const Topology& topology, const StorageRe
         std::string file = image_on(disk.lun, path);
         bool matches = is_path ? !file.empty() || is_any_device_of(path, disk, node)
                                : mentions_target_of(reference.name, disk);
-        if (is_path && reference.kind == ReferenceKind::directory && disk.lun.is_datastore()) {
+        if (is_path && reference.kind == ReferenceKind::directory &&
+            capabilities_of(disk.lun).image_files) {
             matches |= image_path(disk.lun, "").starts_with(path == "/" ? path : path + "/");
             file.clear();
         }

@@ -1,6 +1,7 @@
 // What remains of the paths to LUNs with fixed portals after a failure.
 #include <twinsite/base/canonical.hpp>
 #include <twinsite/base/text.hpp>
+#include <twinsite/site/storage.hpp>
 #include <twinsite/site/what_if.hpp>
 
 #include <fmt/format.h>
@@ -45,12 +46,12 @@ bool is_shared_fabric(const Topology& topology, std::size_t fabric) {
 } // namespace
 
 void predict_paths(const Topology& topology, const Failure& failure, Outcome& outcome) {
-    if (std::ranges::none_of(topology.luns, &Lun::multipath)) {
+    if (!any_lun_has(topology, &Capabilities::several_paths)) {
         return;
     }
     for (LunOutcome& placed : outcome.luns) {
         const Lun& lun = *topology.lun(placed.lun);
-        if (!lun.multipath() || placed.promoted_on.empty()) {
+        if (!capabilities_of(lun).several_paths || placed.promoted_on.empty()) {
             continue;
         }
         std::vector<std::string> names;

@@ -4,6 +4,7 @@
 
 #include <twinsite/base/text.hpp>
 #include <twinsite/site/ids.hpp>
+#include <twinsite/site/storage.hpp>
 #include <twinsite/site/what_if.hpp>
 
 #include <fmt/format.h>
@@ -30,7 +31,7 @@ promoted_after(const Topology& topology, const ClusterState& before,
     std::unordered_map<std::string, std::set<std::string>> mirrors;
     for (const Lun& lun : topology.luns) {
         const ResourceState* state = before.resource(mirror_id(lun.name));
-        if (state == nullptr || lun.converged()) {
+        if (state == nullptr || !capabilities_of(lun).fails_over) {
             continue;
         }
         std::set<std::string> nodes;

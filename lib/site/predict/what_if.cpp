@@ -4,6 +4,7 @@
 #include "lib/site/predict/vm_placement.hpp"
 
 #include <twinsite/base/text.hpp>
+#include <twinsite/site/storage.hpp>
 #include <twinsite/site/times.hpp>
 #include <twinsite/site/what_if.hpp>
 
@@ -29,7 +30,8 @@ public:
 
     Outcome run() {
         for (const Lun& lun : topology_.luns) {
-            outcome_.luns.push_back(lun.converged() ? place_converged(lun) : place_lun(lun));
+            outcome_.luns.push_back(!capabilities_of(lun).fails_over ? place_converged(lun)
+                                                                     : place_lun(lun));
         }
         VmPlacement(topology_, partitions_, outcome_).run();
         predict_paths(topology_, failure_, outcome_);

@@ -3,6 +3,7 @@
 
 #include <twinsite/base/copy_scores.hpp>
 #include <twinsite/site/ids.hpp>
+#include <twinsite/site/storage.hpp>
 #include <twinsite/site/times.hpp>
 
 #include <fmt/format.h>
@@ -67,7 +68,7 @@ void add_health_rules(const Topology& topology, const Scores& scores, Section& c
         return;
     }
     for (const Lun& lun : topology.luns) {
-        if (!lun.converged()) {
+        if (capabilities_of(lun).fails_over) {
             constraints.add(promoted_where_healthy(lun, scores));
         }
     }

@@ -84,14 +84,6 @@ void add_lun(const Topology& topology, const Lun& lun, const Scores& scores, Sec
              Section& constraints);
 /// "" without grants, and for the default port.
 std::string custom_grant_port(const Lun& lun);
-/// Clones STANDBY on the storage nodes, and ties the promotion and the LUN's group to it.
-void add_portals(const Lun& lun, Xml standby, const Scores& scores, Section& resources,
-                 Section& constraints);
-/// Clones INITIATOR on the compute nodes.
-/// A clone of MEMBER on the compute nodes.
-void add_host_clone(const Topology& topology, Xml member, Section& resources, Section& constraints);
-/// Optional, so that a restart of the initiator resource restarts no VM.
-Xml after_initiator(const Lun& lun, const Vm& vm);
 void add_vms(const Topology& topology, const Scores& scores, Section& resources,
              Section& constraints);
 /// Those that every VM has.

@@ -8,6 +8,7 @@
 #include "lib/site/model/spread.hpp"
 
 #include <twinsite/site/ids.hpp>
+#include <twinsite/site/storage.hpp>
 
 #include <fmt/format.h>
 
@@ -33,7 +34,7 @@ Xml spread_clone(const std::string& id) {
 void add_spread_clones(const Topology& topology, const Scores& scores, Section& resources,
                        Section& constraints) {
     for (const Lun& lun : topology.luns) {
-        if (!scores.vm_with_lun_infinite || lun.converged()) {
+        if (!scores.vm_with_lun_infinite || !capabilities_of(lun).fails_over) {
             continue;
         }
         const std::string id = std::string(spread_prefix) + lun.name;

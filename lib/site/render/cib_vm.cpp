@@ -1,11 +1,12 @@
 #include "lib/site/model/placement.hpp"
-#include "lib/site/render/cib_datastore.hpp"
 #include "lib/site/render/cib_parts.hpp"
 #include "lib/site/render/cib_rules.hpp"
+#include "lib/site/storage/cib/resources.hpp"
 
 #include <twinsite/base/text.hpp>
 #include <twinsite/site/ids.hpp>
 #include <twinsite/site/migration_timeout.hpp>
+#include <twinsite/site/storage.hpp>
 
 #include <fmt/format.h>
 
@@ -115,14 +116,15 @@ void add_lun_bonds(const Topology& topology, const Vm& vm, const Scores& scores,
         scores.vm_with_lun_infinite ? "INFINITY" : std::to_string(scores.vm_with_lun);
     for (const std::string& lun : vm.luns) {
         const Lun* storage = topology.lun(lun);
-        if (storage != nullptr && storage->converged()) {
+        if (storage != nullptr && !capabilities_of(*storage).fails_over) {
             bind_to_device(vm, lun, constraints);
             continue;
         }
-        if (storage != nullptr && (storage->multipath() || storage->is_datastore()) &&
-            std::ranges::any_of(topology.nodes, &Node::compute)) {
-            constraints.add(storage->is_datastore() ? after_mount(*storage, vm)
-                                                    : after_initiator(*storage, vm));
+        // Optional, so that a restart of that clone restarts no VM.
+        const auto host_clone_id =
+            storage == nullptr ? nullptr : resources_of(*storage).host_clone_id;
+        if (host_clone_id != nullptr && std::ranges::any_of(topology.nodes, &Node::compute)) {
+            constraints.add(path_order(host_clone_id(lun), vm_id(vm.name), "Optional"));
         }
         const std::string pair = fmt::format("{}-{}", vm_id(vm.name), lun_group_id(lun));
         constraints.add({"rsc_colocation",

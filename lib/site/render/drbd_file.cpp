@@ -5,6 +5,7 @@
 #include <twinsite/base/canonical.hpp>
 #include <twinsite/base/text.hpp>
 #include <twinsite/site/render.hpp>
+#include <twinsite/site/storage.hpp>
 #include <twinsite/site/times.hpp>
 
 #include <fmt/format.h>
@@ -235,7 +236,7 @@ std::string net_section(const Lun& lun, const std::string& secret) {
     if (is_nine(lun)) {
         out += fencing(lun);
     }
-    if (lun.converged()) {
+    if (!capabilities_of(lun).fails_over) {
         out += "        allow-two-primaries yes;\n";
     }
     if (lun.mirror.protocol == "A") {

@@ -3,6 +3,7 @@
 #include <twinsite/base/text.hpp>
 #include <twinsite/site/ids.hpp>
 #include <twinsite/site/paths.hpp>
+#include <twinsite/site/storage.hpp>
 
 #include <fmt/format.h>
 
@@ -157,7 +158,7 @@ std::string_view to_string(PathState state) {
 }
 
 void map_paths(const Topology& topology, const ClusterState& state, LunEntry& lun) {
-    if (!lun.lun->multipath()) {
+    if (!capabilities_of(*lun.lun).several_paths) {
         return;
     }
     for (const Replica& replica : lun.lun->replicas()) {
@@ -196,7 +197,7 @@ PortalSummary summarize_paths(const LunEntry& lun, const Portal& portal) {
 
 std::string why_unreachable(const LunEntry& lun, const std::string& node,
                             const std::vector<std::string>& ignored) {
-    if (lun.lun->multipath() && !presents_lun(lun, node)) {
+    if (capabilities_of(*lun.lun).several_paths && !presents_lun(lun, node)) {
         return fmt::format("the portals of {} are not running on {}", lun.lun->name, node);
     }
     for (const std::string& host : hosts_without_path(lun, node)) {
@@ -212,7 +213,8 @@ std::vector<Finding> check_paths(const ClusterState& state, const SiteMap& map) 
     std::set<std::string> without_daemon;
     for (const LunEntry& lun : map.luns) {
         // A LUN that is not served has a finding of its own.
-        if (!lun.lun->multipath() || lun.served_on.empty() || lun.place == Place::unknown) {
+        if (!capabilities_of(*lun.lun).several_paths || lun.served_on.empty() ||
+            lun.place == Place::unknown) {
             continue;
         }
         check_fabrics(lun, findings);

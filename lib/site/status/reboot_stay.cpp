@@ -5,6 +5,7 @@
 #include <twinsite/site/ids.hpp>
 #include <twinsite/site/lease.hpp>
 #include <twinsite/site/reboot_stay.hpp>
+#include <twinsite/site/storage.hpp>
 
 #include <fmt/format.h>
 
@@ -28,8 +29,8 @@ bool follows_and_returns(const Policy& policy) {
 }
 
 bool will_fail_over(const LunEntry& lun, const std::string& node) {
-    return !lun.lun->converged() && lun.place == Place::home && lun.promoted_on == node &&
-           std::ranges::any_of(lun.copies, [&](const CopyEntry& copy) {
+    return capabilities_of(*lun.lun).fails_over && lun.place == Place::home &&
+           lun.promoted_on == node && std::ranges::any_of(lun.copies, [&](const CopyEntry& copy) {
                return copy.node != node && copy.running && copy.state == CopyState::good;
            });
 }

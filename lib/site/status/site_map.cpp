@@ -8,6 +8,7 @@
 #include <twinsite/site/ids.hpp>
 #include <twinsite/site/paths.hpp>
 #include <twinsite/site/site_map.hpp>
+#include <twinsite/site/storage.hpp>
 
 #include <fmt/chrono.h>
 #include <fmt/format.h>
@@ -49,7 +50,7 @@ std::string delayed_failback(const Policy& policy, const LunEntry& lun, const Co
 
 const LunEntry* lun_away(const SiteMap& map, const Vm& vm) {
     const auto found = std::find_if(map.luns.begin(), map.luns.end(), [&](const LunEntry& entry) {
-        return entry.place != Place::home && !entry.lun->converged() &&
+        return entry.place != Place::home && capabilities_of(*entry.lun).fails_over &&
                std::find(vm.luns.begin(), vm.luns.end(), entry.lun->name) != vm.luns.end();
     });
     return found == map.luns.end() ? nullptr : &*found;
@@ -59,7 +60,7 @@ const LunEntry* lun_away(const SiteMap& map, const Vm& vm) {
 bool follows_a_lun(const Topology& topology, const Vm& vm) {
     return topology.policy.vm_follows_lun &&
            std::any_of(topology.luns.begin(), topology.luns.end(), [&](const Lun& lun) {
-               return !lun.converged() &&
+               return capabilities_of(lun).fails_over &&
                       std::find(vm.luns.begin(), vm.luns.end(), lun.name) != vm.luns.end();
            });
 }
@@ -247,7 +248,7 @@ LunEntry lun_entry(const Lun& lun, const ClusterState& state, const Where& where
     if (mirror != nullptr) {
         entry.promoted_on = mirror->promoted_on();
     }
-    if (lun.converged() && mirror != nullptr) {
+    if (!capabilities_of(lun).fails_over && mirror != nullptr) {
         for (const Instance& instance : mirror->running) {
             if (instance.promoted && where.site(instance.node) == lun.home) {
                 entry.promoted_on = instance.node;
@@ -330,7 +331,8 @@ SiteMap map_sites(const Topology& topology, const ClusterState& state) {
         map.luns.push_back(lun_entry(lun, state, where));
         map_paths(topology, state, map.luns.back());
         // A converged LUN is on both sides: no VM can be apart from it.
-        lun_site.emplace(lun.name, lun.converged() ? std::string() : map.luns.back().site);
+        lun_site.emplace(lun.name,
+                         !capabilities_of(lun).fails_over ? std::string() : map.luns.back().site);
     }
     for (const Vm& vm : topology.vms) {
         VmEntry entry = vm_entry(vm, state, where);
@@ -395,7 +397,8 @@ std::string how_it_returns(const Topology& topology, const LunEntry& lun) {
         }
     }
     // Where it is promoted nowhere nothing holds it, and a converged one is promoted on both sides.
-    if (policy.failback == Failback::automatic || lun.promoted_on.empty() || lun.lun->converged()) {
+    if (policy.failback == Failback::automatic || lun.promoted_on.empty() ||
+        !capabilities_of(*lun.lun).fails_over) {
         return "It fails back automatically when its home copy is up to date; see the mirror's "
                "state.";
     }

@@ -1,6 +1,7 @@
 #include "lib/site/status/site_map_parts.hpp"
 
 #include <twinsite/base/markup.hpp>
+#include <twinsite/site/storage.hpp>
 
 #include <fmt/format.h>
 
@@ -78,7 +79,7 @@ Columns columns_of(const SiteMap& map, const LunEntry& lun, const Vms& vms) {
         const std::string& where = vm->site.empty() ? vm->vm->home : vm->site;
         (where == map.sites.front() ? columns.left : columns.right).push_back(vm);
     }
-    const bool one_writer = !lun.site.empty() && !lun.lun->converged();
+    const bool one_writer = !lun.site.empty() && capabilities_of(*lun.lun).fails_over;
     columns.crosses_left = one_writer && lun.site != map.sites.front();
     columns.crosses_right = one_writer && lun.site == map.sites.front();
     return columns;
@@ -97,7 +98,7 @@ Vms running(const Vms& vms) {
 
 std::string wire(const SiteMap& map, const LunEntry& lun, const Vms& vms) {
     const Columns columns = columns_of(map, lun, vms);
-    const bool both = lun.lun->converged() && !lun.site.empty();
+    const bool both = !capabilities_of(*lun.lun).fails_over && !lun.site.empty();
     const bool left = lun.site == map.sites.front();
     const std::string direction = lun.site.empty() ? R"(<span class="bad">nowhere</span>)"
                                                    : arrow(left, both, is_copied(lun));

@@ -88,6 +88,7 @@ const std::map<std::string_view, Names> site_headers{
       "migration_hold",
       "migration_timeout",
       "state",
+      "storage",
       "storage_references",
       "times",
       "topology",
@@ -213,6 +214,10 @@ std::string_view site_folder_of(std::string_view file) {
     constexpr std::string_view site = "lib/site";
     if (!is_below(file, site)) {
         return {};
+    }
+    // The storage drivers have a part in two layers.
+    if (is_below(file, "lib/site/storage")) {
+        return is_below(file, "lib/site/storage/cib") ? "render" : "model";
     }
     file.remove_prefix(site.size() + 1);
     return file.substr(0, file.find('/'));

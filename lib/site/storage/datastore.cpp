@@ -50,21 +50,6 @@ void set_image_source(Xml& disk, const Lun& lun, std::string_view file) {
     domain::set_image_file(disk, image_path(lun, file));
 }
 
-void attach_image(Xml& domain, const Lun& lun, std::string_view file) {
-    auto& devices = domain.ensure("devices").children;
-    auto disk = std::ranges::find_if(devices, [&](const Xml& device) {
-        return is_data_disk(device) && image_on(lun, source_of(device).file) == file;
-    });
-    if (disk == devices.end()) {
-        disk = std::ranges::find_if(devices, is_data_disk);
-    }
-    if (disk == devices.end()) {
-        disk = devices.insert(
-            disk, Xml{"disk", {}, {{"target", {{"dev", "vda"}, {"bus", "virtio"}}, {}}}});
-    }
-    set_image_source(*disk, lun, file);
-}
-
 bool keeps_owner(const Xml& source) {
     return domain::read_source(domain::View(), domain::View(&source)).keeps_owner;
 }

@@ -1,6 +1,6 @@
-#include "lib/site/render/cib_datastore.hpp"
-
+// The resources of a datastore.
 #include "lib/site/model/address_bits.hpp"
+#include "lib/site/storage/cib/resources.hpp"
 
 #include <twinsite/base/datastore_layout.hpp>
 #include <twinsite/base/text.hpp>
@@ -33,8 +33,6 @@ std::string datastore_clients(const Topology& topology, const Lun& lun) {
     return join(clients, " ");
 }
 
-} // namespace
-
 Xml datastore_group(const Topology& topology, const Lun& lun, const Scores& scores) {
     const std::string directory = datastore::server_directory(lun.name);
     Xml group{"group", {{"id", lun_group_id(lun.name)}}, {}};
@@ -56,8 +54,8 @@ Xml datastore_group(const Topology& topology, const Lun& lun, const Scores& scor
     return group;
 }
 
-void add_mounts(const Topology& topology, const Lun& lun, Section& resources,
-                Section& constraints) {
+void add_mounts(const Topology& topology, const Lun& lun, const Scores& /*scores*/,
+                Section& resources, Section& constraints) {
     if (std::ranges::none_of(topology.nodes, &Node::compute)) {
         return;
     }
@@ -70,8 +68,8 @@ void add_mounts(const Topology& topology, const Lun& lun, Section& resources,
     constraints.add(std::move(order));
 }
 
-Xml after_mount(const Lun& lun, const Vm& vm) {
-    return path_order(mount_clone_id(lun.name), vm_id(vm.name), "Optional");
-}
+} // namespace
+
+const LunResources datastore_resources{datastore_group, add_mounts, mount_clone_id};
 
 } // namespace twinsite::site::cib

@@ -1,6 +1,6 @@
-// The clones of a LUN with fixed portals, and their constraints.
-#include "lib/site/render/cib_parts.hpp"
+// The resources of a LUN with fixed portals, and their constraints.
 #include "lib/site/render/cib_rules.hpp"
+#include "lib/site/storage/cib/resources.hpp"
 
 #include <twinsite/site/ids.hpp>
 
@@ -53,25 +53,34 @@ Xml unscored_unpromoted(const Lun& lun) {
     return {"rsc_location", {{"id", id}, {"rsc", mirror_clone_id(lun.name)}}, {rule}};
 }
 
-} // namespace
-
-Xml path_order(const std::string& first, const std::string& then, const char* kind) {
-    return {"rsc_order",
-            {{"id", fmt::format("{}order-{}-{}", constraint_prefix, then, first)},
-             {"first", first},
-             {"then", then},
-             {"kind", kind}},
-            {}};
+Xml initiator_resource(const Lun& lun) {
+    const std::string id = initiator_id(lun.name);
+    Xml xml = primitive(id, "ocf", "twinsite", "iscsi-initiator");
+    add_pairs(
+        xml, "instance_attributes", id + "-instance_attributes",
+        {{"iqn", lun.target.iqn},
+         {"alua_portals", portals_by_node(lun)},
+         {"incoming_username", lun.target.chap_secret_file.empty() ? "" : lun.target.chap_user},
+         {"incoming_password_file", lun.target.chap_secret_file},
+         {"grants", lun.has_grants() ? "true" : "false"},
+         {"grant_port", custom_grant_port(lun)},
+         {"attribute", paths_attribute(lun.name)}});
+    add_operations(xml, {{.name = "start", .timeout = "30s"},
+                         {.name = "stop", .timeout = "30s"},
+                         {.name = "monitor", .interval = "10s", .timeout = "30s"}});
+    add_pairs(xml, "meta_attributes", id + "-meta_attributes", member_meta(1));
+    return xml;
 }
 
-void add_portals(const Lun& lun, Xml standby, const Scores& scores, Section& resources,
-                 Section& constraints) {
+/// Clones the standby target, ties the promotion and the group to it, and clones the initiator.
+void add_path_clones(const Topology& topology, const Lun& lun, const Scores& scores,
+                     Section& resources, Section& constraints) {
     const std::string portals = portals_clone_id(lun.name);
     const std::string mirror = mirror_clone_id(lun.name);
     const std::string group = lun_group_id(lun.name);
     std::vector<std::string> nodes = lun.members();
     std::erase(nodes, lun.mirror.tiebreaker);
-    add_path_clone(portals, std::move(standby), nodes, resources, constraints);
+    add_path_clone(portals, target_resource(lun, 1, "standby"), nodes, resources, constraints);
     // The standby target reads the size of the local DRBD device.
     constraints.add(path_order(mirror, portals, "Mandatory"));
     constraints.add(path_order(portals, group, "Mandatory"));
@@ -81,6 +90,27 @@ void add_portals(const Lun& lun, Xml standby, const Scores& scores, Section& res
     promotion.set("rsc-role", "Promoted");
     constraints.add(std::move(promotion));
     constraints.add(unscored_unpromoted(lun));
+    add_host_clone(topology, initiator_resource(lun), resources, constraints);
+}
+
+Xml active_target_group(const Topology& /*topology*/, const Lun& lun, const Scores& scores) {
+    // The only member must be as sticky as an address and a target together.
+    return {"group",
+            {{"id", lun_group_id(lun.name)}},
+            {target_resource(lun, 2 * scores.lun_member_stickiness, "active")}};
+}
+
+} // namespace
+
+const LunResources multipath_resources{active_target_group, add_path_clones, initiator_clone_id};
+
+Xml path_order(const std::string& first, const std::string& then, const char* kind) {
+    return {"rsc_order",
+            {{"id", fmt::format("{}order-{}-{}", constraint_prefix, then, first)},
+             {"first", first},
+             {"then", then},
+             {"kind", kind}},
+            {}};
 }
 
 void add_host_clone(const Topology& topology, Xml member, Section& resources,
@@ -95,10 +125,6 @@ void add_host_clone(const Topology& topology, Xml member, Section& resources,
         const std::string id = fmt::format("{}-clone", member.get("id"));
         add_path_clone(id, std::move(member), hosts, resources, constraints);
     }
-}
-
-Xml after_initiator(const Lun& lun, const Vm& vm) {
-    return path_order(initiator_clone_id(lun.name), vm_id(vm.name), "Optional");
 }
 
 } // namespace twinsite::site::cib
