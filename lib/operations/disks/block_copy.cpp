@@ -2,6 +2,7 @@
 
 #include "lib/operations/disks/datastore_images.hpp"
 #include "lib/operations/disks/switchover.hpp"
+#include "lib/operations/guest/commands.hpp"
 #include "lib/operations/multipath/volumes.hpp"
 
 #include <twinsite/backup/zero_trim.hpp>
@@ -68,7 +69,7 @@ Result<std::int64_t> copyable_bytes(Session& host, const site::Xml& domain,
         return fail(ErrorKind::conflict, fmt::format("another tool is copying {} of {}", device,
                                                      domain.child("name")->text));
     }
-    const std::string sizes = TRY(host.run(virsh("domblkinfo", domain, {device})));
+    const std::string sizes = TRY(host.run(DomainCommands(domain).disk_sizes(device)));
     if (const std::int64_t bytes = virsh_number(sizes, "Capacity"); bytes > 0) {
         return bytes;
     }
@@ -152,8 +153,7 @@ Status BlockCopy::follow(Session& host, std::int64_t copied) {
         env_.clock.pause(copy_poll);
     }
     if (const bool lags = copied - trimmed_ > largest_trim_lag; lags != throttled_) {
-        TRY(host.execute(
-            virsh("blockjob", domain_, {from_.device, "--bandwidth", lags ? "1" : "0"})));
+        TRY(host.execute(DomainCommands(domain_).limit_copy(from_.device, lags ? 1 : 0)));
         throttled_ = lags;
     }
     return {};
@@ -171,7 +171,7 @@ Result<std::int64_t> BlockCopy::copied_bytes(Session& host) {
     if (!lagging_ && synchronous_) { // otherwise even a ready job can fall behind
         return bytes_;
     }
-    const std::string job = TRY(host.run(virsh("blockjob", domain_, {from_.device, "--raw"})));
+    const std::string job = TRY(host.run(DomainCommands(domain_).copy_progress(from_.device)));
     job_bytes_ = virsh_number(job, "cur"); // includes the guest's writes
     const std::int64_t remaining = std::max<std::int64_t>(0, virsh_number(job, "end") - job_bytes_);
     if (!synchronous_ && remaining <= copy_window) {
@@ -193,12 +193,8 @@ Status BlockCopy::start(Session& host, const site::Xml& disk) {
     site::Xml live = TRY(live_domain(host, domain_));
     synchronous_ =
         !passes_discards(&disk) && !passes_discards(site::disk_called(live, from_.device));
-    Session::Words options{from_.device, "--xml", "/dev/fd/0", "--reuse-external",
-                           "--transient-job"};
-    if (synchronous_) {
-        options.emplace_back("--synchronous-writes");
-    }
-    return host.execute(virsh("blockcopy", domain_, options), site::to_text(disk));
+    return host.execute(DomainCommands(domain_).start_copy(from_.device, synchronous_),
+                        site::to_text(disk));
 }
 
 /// QEMU reports no progress while it zeroes the destination, but DRBD counts the writes.

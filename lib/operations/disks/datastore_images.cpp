@@ -1,5 +1,7 @@
 #include "lib/operations/disks/datastore_images.hpp"
 
+#include "lib/operations/guest/commands.hpp"
+
 #include <twinsite/base/datastore_layout.hpp>
 #include <twinsite/base/json_input.hpp>
 #include <twinsite/base/text.hpp>
@@ -204,8 +206,7 @@ Result<Plan> plan_image_growth(Environment& env, const site::Topology& topology,
             TRY(check_unmarked(live.cib, vm.name));
             if (const std::string host = TRY(host_of(live.state, vm.name)); !host.empty()) {
                 node = host; // by path, because blockresize would also shrink another disk
-                argv =
-                    virsh("blockresize", domain, {path_of_image(image), fmt::format("{}B", bytes)});
+                argv = DomainCommands(domain).resize_disk(path_of_image(image), bytes);
             }
         }
     }

@@ -1,3 +1,5 @@
+#include "lib/operations/guest/commands.hpp"
+
 #include <twinsite/base/file.hpp>
 #include <twinsite/base/text.hpp>
 #include <twinsite/base/tool_commands.hpp>
@@ -41,21 +43,12 @@ Result<site::Xml> read_domain(const site::Vm& vm) {
     return domain;
 }
 
-Session::Words virsh(const char* verb, const site::Xml& domain, Session::Words more) {
-    more.insert(more.begin(), {"virsh", verb, "--domain", domain.child("name")->text});
-    return more;
-}
-
 Result<site::Xml> live_domain(Session& host, const site::Xml& domain) {
-    return host.run(virsh("dumpxml", domain)).and_then(cluster::parse_xml);
+    return host.run(DomainCommands(domain).dump_xml()).and_then(cluster::parse_xml);
 }
 
 Result<bool> guest_is(Session& host, const site::Xml& domain, const std::string& state) {
-    Session::Words argv{"virsh", "list", "--name"};
-    if (!state.empty()) {
-        argv.push_back("--state-" + state);
-    }
-    const std::string names = TRY(host.run(argv));
+    const std::string names = TRY(host.run(DomainCommands::list(state)));
     return std::ranges::count(lines(names), domain.child("name")->text, trim) > 0;
 }
 

@@ -1,5 +1,7 @@
 #include "lib/operations/disks/host_aliases.hpp"
 
+#include "lib/operations/guest/commands.hpp"
+
 #include <twinsite/base/text.hpp>
 
 #include <algorithm>
@@ -36,7 +38,7 @@ Result<Session::Words> other_names_of(Session& host, site::StorageReference refe
     }
     if (reference.kind == AliasKind::pool_volume) {
         const std::string path =
-            TRY(host.run({"virsh", "vol-path", "--pool", reference.pool, "--vol", reference.name}));
+            TRY(host.run(DomainCommands::volume_path(reference.pool, reference.name)));
         reference.name = trim(path);
         reference.kind = path.starts_with("/dev/") ? AliasKind::block : AliasKind::file;
     }

@@ -1,3 +1,5 @@
+#include "lib/operations/guest/commands.hpp"
+
 #include <twinsite/base/text.hpp>
 #include <twinsite/operations/disks/guests.hpp>
 #include <twinsite/operations/disks/subject.hpp>
@@ -75,8 +77,8 @@ public:
         const bool runs = TRY(guest_is(host_, user_.domain, "running"));
         how_.freeze_timeout = wished.freeze_timeout;
         how_.pause = wished.pause && runs;
-        how_.freeze = wished.freeze && runs &&
-                      host_.execute(virsh("domfsinfo", user_.domain), {}, for_the_agent);
+        how_.freeze =
+            wished.freeze && runs && host_.execute(commands_.file_systems(), {}, for_the_agent);
         return {};
     }
 
@@ -96,8 +98,8 @@ public:
     Status hold() {
         const Milliseconds longest_hold = how_.freeze_timeout + to_snapshot;
         if (how_.freeze) {
-            TRY(host_.defer(virsh("domfsthaw", user_.domain), longest_hold));
-            TRY(host_.execute(virsh("domfsfreeze", user_.domain), {}, how_.freeze_timeout)
+            TRY(host_.defer(commands_.thaw(), longest_hold));
+            TRY(host_.execute(commands_.freeze(), {}, how_.freeze_timeout)
                     .map_error([&](const Error& error) {
                         return error.in(fmt::format(
                             "{} could not be frozen (see --freeze-timeout and --no-freeze)",
@@ -105,8 +107,8 @@ public:
                     }));
         }
         if (how_.pause) {
-            TRY(host_.defer(virsh("resume", user_.domain), longest_hold));
-            TRY(host_.execute(virsh("suspend", user_.domain), {}, to_pause));
+            TRY(host_.defer(commands_.resume(), longest_hold));
+            TRY(host_.execute(commands_.suspend(), {}, to_pause));
         }
         return {};
     }
@@ -147,13 +149,14 @@ private:
         }
         Session host = TRY(env_.remote.open_session(node));
         if (how_.pause && !TRY(guest_is(host, user_.domain, "running"))) {
-            TRY(host.execute(virsh("resume", user_.domain)));
+            TRY(host.execute(commands_.resume()));
         }
-        return how_.freeze ? host.execute(virsh("domfsthaw", user_.domain)) : Status();
+        return how_.freeze ? host.execute(commands_.thaw()) : Status();
     }
 
     Environment& env_;
     const Subject::User& user_;
+    DomainCommands commands_{user_.domain};
     Session host_;
     Quiesce how_;
     bool escaped_ = false;

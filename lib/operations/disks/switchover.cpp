@@ -2,6 +2,7 @@
 
 #include "lib/operations/disks/block_copy.hpp"
 #include "lib/operations/disks/datastore_images.hpp"
+#include "lib/operations/guest/commands.hpp"
 
 #include <twinsite/base/file.hpp>
 #include <twinsite/base/text.hpp>
@@ -130,10 +131,8 @@ Status pivot_firmware_volume(Session& host, const site::Xml& domain, const site:
     }
     *current = disk;
     TRY(select_firmware_volume(host, live));
-    return host.execute(
-        virsh("metadata", domain,
-              {firmware_state::namespace_uri, "--live", "--key", firmware_state::namespace_prefix,
-               "--set", site::to_text(site::Xml{"state", {}, {disk}})}));
+    return host.execute(DomainCommands(domain).set_metadata(
+        firmware_state::namespace_uri, firmware_state::namespace_prefix, {"state", {}, {disk}}));
 }
 
 } // namespace
@@ -203,13 +202,13 @@ Status Switchover::begin(const site::Xml& disk, BlockCopy& copy) {
     TRY(session_.limit_silence(longest_silence_in_switch));
     TRY(enter(Phase::switching));
     env_.reporter.activity(move_.host, "pause " + move_.vm);
-    TRY(session_.execute(virsh("suspend", domain_)));
+    TRY(session_.execute(DomainCommands(domain_).suspend()));
     env_.reporter.activity(move_.host, fmt::format("switch {} to {}", move_.device, move_.to));
     if (move_.device == firmware_state::device) {
         return pivot_firmware_volume(session_, domain_, disk);
     }
     TRY(copy.catch_up(session_));
-    return session_.execute(virsh("blockjob", domain_, {move_.device, "--pivot"}));
+    return session_.execute(DomainCommands(domain_).pivot(move_.device));
 }
 
 /// Without a block job the guest's disk can no longer change.
@@ -230,7 +229,7 @@ Result<Guest> Switchover::end_copy() {
             return on_new > 0 ? Guest::on_new_disk : Guest::on_old_disk;
         }
         if (first_look) {
-            cancelled = session_.execute(virsh("blockjob", domain_, {move_.device, "--abort"}));
+            cancelled = session_.execute(DomainCommands(domain_).abort_copy(move_.device));
         }
     }
     TRY(cancelled);
@@ -242,7 +241,7 @@ Status Switchover::resume() {
         return {};
     }
     env_.reporter.activity(move_.host, "resume " + move_.vm);
-    return session_.execute(virsh("resume", domain_));
+    return session_.execute(DomainCommands(domain_).resume());
 }
 
 /// Each node edits its own files: an admin may have changed them while the disk was copied.

@@ -1,5 +1,6 @@
 #include "lib/operations/disks/datastore_images.hpp"
 #include "lib/operations/disks/host_aliases.hpp"
+#include "lib/operations/guest/commands.hpp"
 
 #include <twinsite/backup/snapshot.hpp>
 #include <twinsite/base/file.hpp>
@@ -22,7 +23,7 @@ namespace {
 
 /// Guests outlive libvirtd, and so do their status files.
 Result<std::vector<std::string>> active_domain_names(Session& host, bool xen) {
-    const auto names = host.run({"virsh", "list", "--name"});
+    const auto names = host.run(DomainCommands::list());
     if (names) {
         return split(*names, "\n");
     }
@@ -49,8 +50,7 @@ Status check_no_domain_uses(Session& host, const site::Topology& topology, const
     const bool has_datastore = std::ranges::any_of(
         subject.disks, [](const auto& disk) { return disk.lun->is_datastore(); });
     for (const std::string& name : names) {
-        const auto domain =
-            host.run({"virsh", "dumpxml", "--domain", name}).and_then(cluster::parse_xml);
+        const auto domain = host.run(DomainCommands(name).dump_xml()).and_then(cluster::parse_xml);
         if (!domain) {
             if (std::ranges::count(TRY(active_domain_names(host, topology.xen())), name) == 0) {
                 continue;

@@ -1,5 +1,6 @@
 #include "lib/operations/grants/resources.hpp"
 
+#include "lib/operations/guest/commands.hpp"
 #include "lib/operations/multipath/volumes.hpp"
 
 #include <twinsite/base/file.hpp>
@@ -78,9 +79,8 @@ Result<std::string> live_xml_on(Environment& env, const std::string& node,
     }
     site::Xml domain = TRY(cluster::parse_xml(*config));
     parameters.emplace("hypervisor", "qemu:///system");
-    return env.remote.run_ok(node, {{"virsh", "--connect", parameters["hypervisor"], "dumpxml",
-                                     "--domain", domain.ensure("name").text},
-                                    {}});
+    return env.remote.run_ok(
+        node, {DomainCommands(domain.ensure("name").text).dump_xml(parameters["hypervisor"]), {}});
 }
 
 } // namespace

@@ -1,4 +1,6 @@
 // A support archive: crm_report's files and twinsite's own state, with secrets masked.
+#include "lib/operations/guest/commands.hpp"
+
 #include <twinsite/base/file.hpp>
 #include <twinsite/base/text.hpp>
 #include <twinsite/deploy/node_files.hpp>
@@ -57,7 +59,7 @@ public:
         TRY(collect("plan.txt", {"twinsite", "plan"}));
         TRY(collect("mirrors.txt", {"grep", "-r", "", "/var/lib/twinsite/mirror"}));
         TRY(collect("lvm.txt", {"lvs", "--all"}));
-        TRY(collect("domains.txt", {"virsh", "--readonly", "list", "--all"}));
+        TRY(collect("domains.txt", DomainCommands::overview()));
         TRY(collect("kernel.txt", {"dmesg"}));
         if (std::ranges::any_of(topology_.luns, &site::Lun::multipath)) {
             TRY(collect("multipath.txt", {"multipathd", "show", "topology"}));

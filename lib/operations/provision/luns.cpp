@@ -1,5 +1,6 @@
 // Adds or grows a LUN or a volume while the others stay online.
 #include "lib/operations/disks/datastore_images.hpp"
+#include "lib/operations/guest/commands.hpp"
 #include "lib/operations/multipath/volumes.hpp"
 #include "lib/operations/provision/stages.hpp"
 
@@ -75,10 +76,9 @@ std::vector<deploy::Step> guest_resizes(const site::Topology& topology, const Na
         }
         const site::Xml domain = read_domain(vm).value_or(site::Xml());
         for (const std::string& device : site::whole_disks_on(*disk.lun, *disk.volume, domain)) {
-            steps.push_back(
-                {resource->running.front().node,
-                 fmt::format("resize {} of {}", device, vm.name),
-                 {virsh("blockresize", domain, {device, fmt::format("{}B", bytes)}), {}}});
+            steps.push_back({resource->running.front().node,
+                             fmt::format("resize {} of {}", device, vm.name),
+                             {DomainCommands(domain).resize_disk(device, bytes), {}}});
         }
     }
     return steps;

@@ -1,6 +1,7 @@
 #include "lib/operations/provision/vm_hotplug.hpp"
 
 #include "lib/operations/grants/resources.hpp"
+#include "lib/operations/guest/commands.hpp"
 #include "lib/operations/multipath/volumes.hpp"
 
 #include <twinsite/grant/domain.hpp>
@@ -24,10 +25,6 @@ tl::unexpected<Error> needs_restart(std::string reason) {
     return fail(ErrorKind::conflict, std::move(reason));
 }
 
-deploy::Program device_command(const char* verb, const site::Xml& live, const site::Xml& device) {
-    return {virsh(verb, live, {"--file", "/dev/stdin", "--live"}), site::to_text(device)};
-}
-
 Result<deploy::Program> memory_command(const site::Xml& live, std::int64_t mib) {
     const site::DomainSize now = site::domain_size(live);
     if (mib < now.memory_mib) {
@@ -45,7 +42,7 @@ Result<deploy::Program> memory_command(const site::Xml& live, std::int64_t mib) 
     dimm.ensure("target").children = {
         {"size", {{"unit", "MiB"}}, {}, std::to_string(mib - now.memory_mib)},
         {"node", {}, {}, "0"}};
-    return device_command("attach-device", live, dimm);
+    return deploy::Program{DomainCommands(live).attach_device(), site::to_text(dimm)};
 }
 
 Result<deploy::Program> cpus_command(const site::Xml& live, std::int64_t cpus) {
@@ -53,8 +50,7 @@ Result<deploy::Program> cpus_command(const site::Xml& live, std::int64_t cpus) {
         return needs_restart(
             fmt::format("the VM was started with a maximum of {} (--max-cpus)", most));
     }
-    return deploy::Program{virsh("setvcpus", live, {"--count", std::to_string(cpus), "--live"}),
-                           {}};
+    return deploy::Program{DomainCommands(live).set_cpus(cpus), {}};
 }
 
 /// libvirt requires everything but the source to be as it is in the running domain.
@@ -66,10 +62,8 @@ Result<deploy::Program> source_command(site::Xml live, const site::HardwareChang
     } else {
         return needs_restart("the running VM has another volume under this name");
     }
-    auto command = device_command("update-device", live,
-                                  *site::find_hardware(live, change.kind, change.device));
-    command.argv.emplace_back("--force"); // even if the guest has locked the tray
-    return command;
+    return deploy::Program{DomainCommands(live).update_device(),
+                           site::to_text(*site::find_hardware(live, change.kind, change.device))};
 }
 
 /// Makes the volume PLACE usable by LIVE, and returns DISK, its XML, for attach-device.
@@ -93,7 +87,7 @@ Status adjust_balloon(Session& host, site::Xml live, std::int64_t mib) {
         return {};
     }
     const std::int64_t size = std::min(mib, site::domain_size(live).memory_mib);
-    return host.execute(virsh("setmem", live, {"--size", fmt::format("{}MiB", size), "--live"}));
+    return host.execute(DomainCommands(live).set_balloon(size));
 }
 
 /// detach-device succeeds before the guest has released the device.
@@ -118,7 +112,7 @@ Status run_hotplug_command(Session& host, const site::Xml& live, const site::Har
     }
     const Json request{{"execute", "blockdev-open-tray"},
                        {"arguments", {{"id", std::string(alias->get("name"))}, {"force", true}}}};
-    TRY(host.execute(virsh("qemu-monitor-command", live, {request.dump()})));
+    TRY(host.execute(DomainCommands(live).ask_qemu(request.dump())));
     return host.execute(command.argv, command.input);
 }
 
@@ -175,7 +169,9 @@ Result<deploy::Program> hotplug_command(const HardwareGoal& goal, const site::Xm
         target != nullptr && (target->get("bus") == "sata" || target->get("bus") == "ide")) {
         return needs_restart("SATA and IDE drives cannot be hot-plugged");
     }
-    return device_command(adds ? "attach-device" : "detach-device", live, *device);
+    const DomainCommands guest(live);
+    return deploy::Program{adds ? guest.attach_device() : guest.detach_device(),
+                           site::to_text(*device)};
 }
 
 Result<std::vector<PendingHardware>> hotplug(Environment& env, Session& host, grant::Client& grants,
@@ -227,9 +223,7 @@ Status validate_domain(Session& host, site::Xml domain) {
     if (!xen) {
         disconnect_from_host(domain);
     }
-    return host.execute(
-        {"virsh", "domxml-to-native", xen ? "xen-xl" : "qemu-argv", "--xml", "/dev/stdin"},
-        site::to_text(domain));
+    return host.execute(DomainCommands::validate(xen), site::to_text(domain));
 }
 
 } // namespace twinsite::operations

@@ -1,3 +1,5 @@
+#include "lib/operations/guest/commands.hpp"
+
 #include <twinsite/base/file.hpp>
 #include <twinsite/base/format_version.hpp>
 #include <twinsite/base/text.hpp>
@@ -53,7 +55,7 @@ Result<site::History> load_of_hour(const Environment& env, std::int64_t hour) {
 
 Result<std::string> query_local_virsh(Environment& env, std::vector<std::string> words,
                                       const Deadline& deadline) {
-    words.insert(words.begin(), "virsh");
+
     return env.commands.run_ok({std::move(words), {}, {{"LC_ALL", "C"}}}, deadline);
 }
 
@@ -63,10 +65,7 @@ Result<site::Reading> read_guest_counters(Environment& env, const site::Topology
         return env.commands.run_ok({site::xentop_command(), {}, {}}, deadline)
             .map(site::read_xentop);
     }
-    return query_local_virsh(env,
-                             {"domstats", "--raw", "--nowait", "--list-active", "--cpu-total",
-                              "--balloon", "--block", "--interface"},
-                             deadline)
+    return query_local_virsh(env, DomainCommands::all_counters(), deadline)
         .map(site::read_domstats);
 }
 
@@ -74,7 +73,7 @@ Result<site::Reading> read_guest_counters(Environment& env, const site::Topology
 /// table from newer kernels: "wrong nlmsg len".)
 std::string guest_addresses(Environment& env, const std::string& domain, const Deadline& deadline) {
     const std::string cards =
-        query_local_virsh(env, {"domiflist", "--domain", domain}, deadline).value_or("");
+        query_local_virsh(env, DomainCommands(domain).interfaces(), deadline).value_or("");
     const std::string neighbours = read_file("/proc/net/arp").value_or("");
     std::string found;
     for (const std::string_view line : lines(neighbours)) {
@@ -84,8 +83,7 @@ std::string guest_addresses(Environment& env, const std::string& domain, const D
         }
     }
     return found +
-           query_local_virsh(env, {"domifaddr", "--source", "agent", "--domain", domain}, deadline)
-               .value_or("");
+           query_local_virsh(env, DomainCommands(domain).agent_addresses(), deadline).value_or("");
 }
 
 /// Only where the kernel counts the bytes of connections.

@@ -70,7 +70,8 @@ std::vector<RunningGuest> GuestRequests::shut_down(bool power_off_at_timeout) {
 }
 
 void GuestRequests::power_off() {
-    send([](const Guest& /*guest*/) { return true; }, {"virsh", "destroy"}, guest_request_timeout);
+    send([](const Guest& /*guest*/) { return true; }, &DomainCommands::destroy,
+         guest_request_timeout);
 }
 
 Milliseconds GuestRequests::elapsed() const {
@@ -78,8 +79,7 @@ Milliseconds GuestRequests::elapsed() const {
 }
 
 std::map<std::string, Result<std::string>>
-GuestRequests::send(const Selection& selected, const std::vector<std::string>& words,
-                    Milliseconds timeout) {
+GuestRequests::send(const Selection& selected, const Request& request, Milliseconds timeout) {
     const Deadline deadline = env_.deadline(guest_request_timeout);
     std::map<std::string, Result<std::string>> outputs;
     while (!deadline.passed(env_.clock)) {
@@ -88,9 +88,7 @@ GuestRequests::send(const Selection& selected, const std::vector<std::string>& w
         for (const Guest& guest : guests_) {
             if (selected(guest) && !outputs.contains(guest.vm) &&
                 vm_on.emplace(guest.host, guest.vm).second) {
-                deploy::Program program{words, {}, timeout};
-                program.argv.insert(program.argv.end(), {"--domain", guest.domain});
-                requests[guest.host].run = std::move(program);
+                requests[guest.host].run = {request(DomainCommands(guest.domain)), {}, timeout};
             }
         }
         if (requests.empty()) {
@@ -126,9 +124,12 @@ void GuestRequests::request_shutdown() {
         const auto is_due = [&](const Guest& guest) {
             return guest.requests == step && !guest.overdue && guest.next_request <= elapsed();
         };
-        const auto outputs =
-            send(is_due, {"virsh", "shutdown", "--mode", step == 0 ? first : second},
-                 step == 0 ? guest_request_timeout : guest_agent_timeout);
+        const auto outputs = send(
+            is_due,
+            [&](const DomainCommands& guest) {
+                return guest.shut_down(step == 0 ? first : second);
+            },
+            step == 0 ? guest_request_timeout : guest_agent_timeout);
         for (Guest& guest : guests_) {
             const auto found = outputs.find(guest.vm);
             if (found == outputs.end()) {
@@ -148,18 +149,17 @@ void GuestRequests::request_shutdown() {
 
 /// Otherwise the monitor does this. A guest whose storage is still missing pauses again at once.
 void GuestRequests::resume_paused() {
-    const auto paused = list({"virsh", "list", "--name", "--state-paused"});
+    const auto paused = list(DomainCommands::list("paused"));
     const auto is_paused = [&](const Guest& guest) {
         return lists_domain(paused.at(guest.host).value_or(""), guest.domain);
     };
-    const auto states = send(is_paused, {"env", "LC_ALL=C", "virsh", "domstate", "--reason"},
-                             guest_request_timeout);
+    const auto states = send(is_paused, &DomainCommands::state_with_reason, guest_request_timeout);
     const auto lacks_storage = [&](const Guest& guest) {
         const auto found = states.find(guest.vm);
         return found != states.end() &&
                found->second.value_or("").find("I/O error") != std::string::npos;
     };
-    send(lacks_storage, {"virsh", "resume"}, guest_request_timeout);
+    send(lacks_storage, &DomainCommands::resume, guest_request_timeout);
     for (Guest& guest : guests_) {
         if (lacks_storage(guest)) { // a paused guest refuses all requests
             guest.requests = 0;
@@ -171,7 +171,7 @@ void GuestRequests::resume_paused() {
 }
 
 void GuestRequests::forget_stopped() {
-    for (const auto& each : list({"virsh", "list", "--name"})) {
+    for (const auto& each : list(DomainCommands::list())) {
         const std::string& host = each.first;
         const Result<std::string>& active = each.second;
         host_errors_[host] = active ? "" : active.error().message;
@@ -193,7 +193,7 @@ void GuestRequests::expire(bool destroy) {
                *guest.first_request + guest.timeout <= now;
     };
     const auto outputs = send([&](const Guest& guest) { return destroy && is_late(guest); },
-                              {"virsh", "destroy"}, guest_request_timeout);
+                              &DomainCommands::destroy, guest_request_timeout);
     for (Guest& guest : guests_) {
         const auto found = outputs.find(guest.vm);
         guest.overdue = guest.overdue || (destroy ? found != outputs.end() : is_late(guest));

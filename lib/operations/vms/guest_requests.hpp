@@ -1,6 +1,8 @@
 // Shuts down guests through libvirt on their hosts. Pacemaker must not be managing them.
 #pragma once
 
+#include "lib/operations/guest/commands.hpp"
+
 #include <twinsite/operations/environment.hpp>
 
 #include <functional>
@@ -40,13 +42,14 @@ private:
         std::string first_refusal{};
         bool overdue = false;
     };
+    using Request = std::function<DomainCommands::Words(const DomainCommands&)>;
     using Selection = std::function<bool(const Guest&)>;
 
     [[nodiscard]] Milliseconds elapsed() const;
     /// Runs WORDS for each selected guest, on all hosts in parallel. Returns the outputs by VM,
     /// without the guests whose turn did not come within guest_request_timeout.
-    std::map<std::string, Result<std::string>>
-    send(const Selection& selected, const std::vector<std::string>& words, Milliseconds timeout);
+    std::map<std::string, Result<std::string>> send(const Selection& selected,
+                                                    const Request& request, Milliseconds timeout);
     /// By host.
     std::map<std::string, Result<std::string>> list(const std::vector<std::string>& argv);
     void request_shutdown();

@@ -1,4 +1,5 @@
 // What `vm show`, `vm load` and `vm console` need to know about one VM.
+#include "lib/operations/guest/commands.hpp"
 #include "lib/operations/vms/migration.hpp"
 
 #include <twinsite/base/text.hpp>
@@ -32,7 +33,8 @@ const site::Xml* console_device(const site::Xml& domain, std::string_view elemen
 }
 
 Result<site::Xml> dump_guest(Environment& env, const std::string& host, const site::Xml& domain) {
-    return env.remote.run_ok(host, {virsh("dumpxml", domain), {}}).and_then(cluster::parse_xml);
+    return env.remote.run_ok(host, {DomainCommands(domain).dump_xml(), {}})
+        .and_then(cluster::parse_xml);
 }
 
 /// One that is likely to have the domain XML of a stopped VM.
@@ -196,9 +198,7 @@ Result<Json> vm_load_counters(Environment& env, const std::string& name) {
     const auto topology = TRY(load_topology(env));
     const site::Vm* vm = TRY(find_vm(topology, name));
     const auto domain = TRY(configured_domain(env, *vm, host));
-    const std::vector<std::string> domstats{
-        "virsh",     "domstats", "--raw",       "--nowait", "--cpu-total",
-        "--balloon", "--block",  "--interface", "--",       domain.child("name")->text};
+    const auto domstats = DomainCommands(domain).counters();
     const std::string text =
         TRY(env.remote.run_ok(host, {topology.xen() ? site::xentop_command() : domstats, {}}));
     const site::Reading reading =
