@@ -15,6 +15,7 @@
 #include <twinsite/site/ids.hpp>
 #include <twinsite/site/preserved.hpp>
 #include <twinsite/site/site_map.hpp>
+#include <twinsite/site/storage.hpp>
 
 #include <fmt/format.h>
 
@@ -253,7 +254,7 @@ Status check_access_unchanged(Environment& env, const site::Topology& topology, 
         }
         const auto before =
             access_name(has_alua_role(*server), server->get("type") == "nfs-server");
-        const auto after = access_name(lun.multipath(), lun.datastore);
+        const auto after = site::capabilities_of(lun).access;
         if (before == after) {
             continue;
         }

@@ -4,6 +4,7 @@
 #include <twinsite/operations/live.hpp>
 #include <twinsite/operations/path_states.hpp>
 #include <twinsite/site/ids.hpp>
+#include <twinsite/site/storage.hpp>
 
 #include <fmt/format.h>
 
@@ -67,7 +68,7 @@ Result<Live> read_cluster(Environment& env) {
 Status read_path_states(Environment& env, const site::Topology& topology,
                         site::ClusterState& state) {
     for (const site::Lun& lun : topology.luns) {
-        if (!lun.multipath() || !env.cluster.acts()) {
+        if (!site::capabilities_of(lun).several_paths || !env.cluster.acts()) {
             continue;
         }
         const std::string name = site::paths_attribute(lun.name);

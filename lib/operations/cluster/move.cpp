@@ -11,6 +11,7 @@
 #include <twinsite/site/move.hpp>
 #include <twinsite/site/paths.hpp>
 #include <twinsite/site/site_map.hpp>
+#include <twinsite/site/storage.hpp>
 
 #include <fmt/format.h>
 
@@ -94,7 +95,7 @@ std::string pending_move(const site::Topology& moved, const site::HomeChange& ch
 Status check_paths_to_new_home(Environment& env, const site::Topology& topology,
                                const site::HomeChange& change) {
     if (std::ranges::none_of(change.luns, [&](const std::string& name) {
-            return topology.lun(name)->multipath();
+            return site::capabilities_of(*topology.lun(name)).several_paths;
         })) {
         return {};
     }

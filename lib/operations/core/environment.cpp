@@ -3,6 +3,7 @@
 #include <twinsite/operations/names.hpp>
 #include <twinsite/site/datastore.hpp>
 #include <twinsite/site/domain.hpp>
+#include <twinsite/site/storage.hpp>
 
 #include <fmt/format.h>
 
@@ -80,7 +81,7 @@ tl::unexpected<Error> bad_request(std::string message) {
 Result<NamedDisk> find_disk(const site::Topology& topology, const std::string& name) {
     std::vector<std::string> known;
     for (const site::Lun& lun : topology.luns) {
-        if (lun.is_datastore() && name.starts_with(lun.name + "/")) {
+        if (site::capabilities_of(lun).image_files && name.starts_with(lun.name + "/")) {
             const std::string file = name.substr(lun.name.size() + 1);
             if (!site::is_image_name(file)) {
                 return bad_request(fmt::format("\"{}\" is not an image name such as {}/web.qcow2",

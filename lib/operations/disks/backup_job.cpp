@@ -124,8 +124,8 @@ private:
     Result<backup::Transferred> copy(const site::DomainDisk& disk, const backup::Image& image) {
         const auto& snapshot = *std::ranges::find(
             taken_, site::volume_name(*disk.lun, *disk.volume), &backup::Snapshot::volume);
-        Session* node = TRY(storage_.nodes().open(snapshot.node));
-        backup::Transfer transfer{.source = {node, snapshot.path, disk.offset},
+        const ExportedImage raw = TRY(storage_.exported(snapshot, disk));
+        backup::Transfer transfer{.source = raw.device,
                                   .name = image.name,
                                   .bytes = image.bytes,
                                   .rewrite = request_.full,
@@ -133,13 +133,8 @@ private:
                                       location_.host.empty() && snapshot.node == env_.node};
         transfer.open_source = [&] { return env_.remote.open_session(snapshot.node); };
         transfer.open_store = [&] { return location_.open(env_); };
-        if (disk.file.empty()) {
-            TRY(track_changes(transfer));
-        } else {
-            const ExportedImage raw = TRY(storage_.exported(snapshot, disk));
-            transfer.source = raw.device;
-            transfer.states = allocated_blocks(raw);
-        }
+        transfer.states = allocated_blocks(raw);
+        TRY(track_changes(transfer));
         transfer.progress = [&, began = env_.clock.now()](std::int64_t done, std::int64_t total) {
             report_bytes(env_, snapshot.node, image.name, done, total);
             limit_rate(env_.clock, began, done, request_.bandwidth_mib);

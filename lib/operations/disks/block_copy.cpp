@@ -1,9 +1,8 @@
 #include "lib/operations/disks/block_copy.hpp"
 
-#include "lib/operations/disks/datastore_images.hpp"
 #include "lib/operations/disks/switchover.hpp"
 #include "lib/operations/guest/commands.hpp"
-#include "lib/operations/multipath/volumes.hpp"
+#include "lib/operations/storage/driver.hpp"
 
 #include <twinsite/backup/zero_trim.hpp>
 #include <twinsite/base/text.hpp>
@@ -49,10 +48,18 @@ Result<std::optional<site::Xml>> copy_job_of(Session& host, const site::Xml& dom
     return mirror == nullptr ? std::nullopt : std::optional(*mirror);
 }
 
+/// Whether a completed write to the <disk> has left its host.
+bool writes_bypass_host_cache(const site::Xml& disk) {
+    const site::Xml* driver = disk.child("driver");
+    return driver != nullptr &&
+           (driver->get("cache") == "none" || driver->get("cache") == "directsync");
+}
+
 /// Whether a completed guest write can be read at the same offset on the storage node.
 bool is_raw_remote_disk(const site::Xml& disk, const site::Lun& lun) {
     const site::Xml* driver = disk.child("driver");
-    return (lun.multipath() ? writes_bypass_host_cache(disk) : disk.get("type") == "network") &&
+    return (site::capabilities_of(lun).several_paths ? writes_bypass_host_cache(disk)
+                                                     : disk.get("type") == "network") &&
            (driver == nullptr || !driver->has("type") || driver->get("type") == "raw");
 }
 
@@ -76,24 +83,34 @@ Result<std::int64_t> copyable_bytes(Session& host, const site::Xml& domain,
     return fail(ErrorKind::protocol, "libvirt reports no size for " + device);
 }
 
+Status check_movable_to(Session& host, const site::Xml& domain, const std::string& device,
+                        const site::Lun& lun) {
+    const site::Capabilities& capabilities = site::capabilities_of(lun);
+    if (!capabilities.needs_direct_io) {
+        return {};
+    }
+    site::Xml live = TRY(live_domain(host, domain));
+    const site::Xml* disk = site::disk_called(live, device);
+    return disk != nullptr && writes_bypass_host_cache(*disk)
+               ? Status()
+               : fail(ErrorKind::conflict,
+                      fmt::format("{} needs cache='none' on the {} LUN {}; run \"twinsite "
+                                  "vm fix\" and restart the VM first",
+                                  device, capabilities.kind, lun.name));
+}
+
 Status BlockCopy::prepare() {
     NodeSessions& nodes = nodes_.emplace(env_);
-    if (!to_.file.empty()) {
-        const auto allocated =
-            TRY(from_.file.empty() ? std::optional<std::int64_t>()
-                                   : image_allocation(env_, {from_.lun, from_.volume, from_.file}));
-        const std::int64_t replaced = TRY(image_allocation(env_, to_)).value_or(0);
-        return check_datastore_room(env_, to_, allocated.value_or(bytes_) - replaced);
-    }
+    const site::Capabilities& destination = site::capabilities_of(*to_.lun);
     const auto replicas = TRY(replica_space(nodes, *to_.volume));
-    if (from_.volume != nullptr && !to_.lun->converged() &&
+    if (from_.volume != nullptr && destination.iscsi &&
         replicas.size() == to_.volume->replicas.size() &&
         is_raw_remote_disk(*site::disk_called(domain_, from_.device), *from_.lun)) {
         chunk_ = discard_granularity(replicas);
     }
     std::int64_t needed = bytes_;
     // QEMU may zero all of a block device first, which can be neither trimmed nor throttled.
-    if (chunk_ > 0 && bytes_ > trim_headroom && !to_.lun->multipath()) {
+    if (chunk_ > 0 && bytes_ > trim_headroom && !destination.block_device) {
         const auto sources = TRY(replica_space(nodes, *from_.volume));
         for (const ReplicaSpace& source : sources) {
             if (const auto* volume = source.lvm.find(source.disk);
@@ -102,10 +119,7 @@ Status BlockCopy::prepare() {
             }
         }
     }
-    for (const ReplicaSpace& replica : replicas) {
-        TRY(replica.check(needed));
-    }
-    return {};
+    return driver_of(to_.lun).check_copy_room(nodes, from_, to_, needed);
 }
 
 /// The lock outlasts any request of an earlier session that is still running.
@@ -199,7 +213,7 @@ Status BlockCopy::start(Session& host, const site::Xml& disk) {
 
 /// QEMU reports no progress while it zeroes the destination, but DRBD counts the writes.
 bool BlockCopy::is_being_zeroed() {
-    if (job_bytes_ > 0 || !to_.file.empty()) {
+    if (job_bytes_ > 0 || holds_image_files(to_.lun)) {
         return false;
     }
     constexpr std::size_t sectors_written = 6;
@@ -242,11 +256,7 @@ Status BlockCopy::run(Session& host, const site::Xml& disk, Session& guard) {
             is_being_zeroed()) {
             deadline = env_.deadline(longest_copy_stall);
         }
-        if (const auto fits = check_space(*nodes_, *to_.volume, 0);
-            !fits && fits.error().kind == ErrorKind::conflict) {
-            return fail(fits.error());
-        }
-        TRY(to_.file.empty() ? Status() : check_datastore_room(env_, to_, 0));
+        TRY(driver_of(to_.lun).check_copy_can_continue(*nodes_, to_));
         TRY(guard.keep_alive());
         if (trimmed_ >= copied) {
             env_.clock.pause(copy_poll);

@@ -10,6 +10,10 @@ namespace twinsite::operations {
 Result<std::int64_t> copyable_bytes(Session& host, const site::Xml& domain,
                                     const std::string& device);
 
+/// Error conflict: on LUN, the host would cache the writes to DEVICE of the running DOMAIN.
+Status check_movable_to(Session& host, const site::Xml& domain, const std::string& device,
+                        const site::Lun& lun);
+
 class BlockCopy {
 public:
     BlockCopy(Environment& env, site::Xml domain, site::DomainDisk from, NamedDisk to,

@@ -133,6 +133,9 @@ std::vector<backup::BlockState> allocated_blocks(std::string_view map, std::int6
 }
 
 std::vector<backup::BlockState> allocated_blocks(const ExportedImage& image) {
+    if (image.format.empty()) {
+        return {};
+    }
     const auto map = image.device.session->run(
         {"qemu-img", "map", "--output=json", "-f", image.format, image.file}, {},
         image_scan_timeout);

@@ -13,7 +13,7 @@ namespace twinsite::operations {
 struct ExportedImage {
     backup::Device device;
     std::int64_t bytes = 0;
-    std::string file; ///< the path of the image itself
+    std::string file; ///< the path of the image itself; "" for a volume
     std::string format;
 };
 

@@ -1,6 +1,8 @@
 // Images on their way onto volumes: a restore, a rollback or a clone.
 #pragma once
 
+#include "lib/operations/storage/driver.hpp"
+
 #include <twinsite/backup/mirror_writer.hpp>
 #include <twinsite/backup/snapshot.hpp>
 #include <twinsite/operations/disks/space.hpp>
@@ -30,23 +32,12 @@ public:
     Status write();
 
 private:
-    Status add_file(const backup::Image& image, const site::DomainDisk& disk);
-    [[nodiscard]] Status check_room_for_files() const;
-    struct Write {
-        backup::Image image;
-        site::DomainDisk disk;
-        bool revokes_grants = false;
-        std::vector<ReplicaSpace> space{};
-        backup::MirrorTarget target{};
-        std::vector<backup::WriteEstimate> estimates{}; ///< for each of the target's replicas
-    };
     [[nodiscard]] Status check_estimates() const;
-    Status write_volume(const Write& write);
 
     Environment& env_;
     NodeSessions& nodes_;
     std::vector<backup::Snapshot> sources_;
-    std::vector<Write> writes_;
+    std::vector<DiskWrite> writes_;
 };
 
 /// Writes those zeros alone.

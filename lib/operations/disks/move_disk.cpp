@@ -1,12 +1,11 @@
 // A running guest's disk is copied to another volume by its qemu; switchover.hpp has the end.
 #include "lib/operations/disks/block_copy.hpp"
-#include "lib/operations/disks/datastore_images.hpp"
 #include "lib/operations/disks/storage.hpp"
 #include "lib/operations/disks/switchover.hpp"
-#include "lib/operations/multipath/volumes.hpp"
 #include "lib/operations/provision/stages.hpp"
 #include "lib/operations/provision/vm_design.hpp"
 #include "lib/operations/provision/vm_firmware.hpp"
+#include "lib/operations/storage/driver.hpp"
 
 #include <twinsite/base/text.hpp>
 #include <twinsite/domain/editor.hpp>
@@ -89,7 +88,7 @@ private:
     Result<std::string> firmware_destination(const site::DomainDisk& disk) const {
         const auto disks = site::domain_disks(topology_, domain_);
         const site::Lun* from = disks.back().lun;
-        const site::Lun* to = topology_.lun(how_.to.substr(0, how_.to.find('/')));
+        const site::Lun* to = lun_of(topology_, how_.to);
         if (!site::is_firmware_volume(disks.back()) || from == nullptr || to == nullptr) {
             return "";
         }
@@ -117,7 +116,8 @@ private:
     [[nodiscard]] Status check_name_is_free(const AddVolumeRequest& request) const {
         const Edit edit = TRY(adding_volume(topology_, request));
         const EditedTopology after = TRY(edit_topology(env_, edit));
-        return check_no_leftover_disks(env_, TRY(find_disk(after.topology, request.name)), "--to");
+        const NamedDisk disk = TRY(find_disk(after.topology, request.name));
+        return driver_of(disk.lun).plan_creation(env_, disk, 0, "--to").map([](const Plan&) {});
     }
 
     /// Creates TO now, because nothing can be added while the VM has volumes in both sites.
@@ -166,17 +166,15 @@ private:
         }
         const std::string to = destination();
         const auto exists = find_disk(topology_, to);
-        bool overwrites = exists.has_value();
-        if (exists && !exists->file.empty()) {
-            TRY(prove_unused(env_, topology_, {*exists}));
-            overwrites = TRY(image_allocation(env_, *exists)).has_value();
-        } else if (exists || to == how_.to) {
-            const NamedDisk volume = TRY(exists);
-            TRY(site::check_unused(topology_, *volume.lun, *volume.volume));
+        const DiskDriver& driver = driver_of(topology_, to);
+        if (exists || to == how_.to) {
+            const NamedDisk known = TRY(exists);
+            TRY(prove_unused(env_, topology_, {known}));
         }
+        const bool overwrites = TRY(driver.exists(env_, topology_, to));
         const std::int64_t bytes = TRY(probe_disk(disk->device));
         Plan steps;
-        if (exists && (!exists->file.empty() || !topology_committed(env_))) {
+        if (exists && (!driver.is_listed(*exists) || !topology_committed(env_))) {
             steps.add({.name = "synchronize the configuration files",
                        .run = [&env = env_] { return sync_files(env); }});
         } else {
@@ -211,10 +209,10 @@ private:
 
     /// A disk that becomes a network disk needs the CHAP password of its new LUN in libvirt.
     Plan plan_login(const std::string& device, const std::string& to) const {
-        const site::Lun* lun = topology_.lun(to.substr(0, to.find('/')));
+        const site::Lun* lun = lun_of(topology_, to);
         site::Xml moved = domain_;
         site::Xml* disk = site::disk_called(moved, device);
-        if (lun == nullptr || !lun->has_target() || disk == nullptr ||
+        if (lun == nullptr || !site::capabilities_of(*lun).iscsi || disk == nullptr ||
             disk->get("type") == "network") {
             return {};
         }
@@ -231,23 +229,20 @@ private:
 
     /// Of a LUN with volumes or images, that which is called like the VM.
     [[nodiscard]] std::string destination() const {
-        const auto lun = std::ranges::find(topology_.luns, how_.to, &site::Lun::name);
-        if (lun == topology_.luns.end() || !(lun->has_named_volumes() || lun->is_datastore())) {
+        const site::Lun* lun = topology_.lun(how_.to);
+        if (lun == nullptr || !(lun->has_named_volumes() || holds_image_files(lun))) {
             return how_.to;
         }
         const auto disk = site::choose_disk(topology_, domain_, which_);
         const bool several = disk && (site::is_firmware_volume(*disk) ||
                                       site::guest_disks(topology_, domain_).size() > 1);
-        return fmt::format("{}/{}{}{}", how_.to, name_, several ? "-" + disk->device : "",
-                           lun->is_datastore() ? ".qcow2" : "");
+        return driver_of(lun).disk_name(how_.to, name_ + (several ? "-" + disk->device : ""));
     }
 
     /// qemu copies only between disks of exactly one size.
     Result<std::int64_t> slice_for(const NamedDisk& to, std::int64_t bytes) {
-        const auto live = TRY(read_cluster(env_));
-        const std::string promoted = TRY(promoted_on(live.state, *to.lun));
-        Session node = TRY(env_.remote.open_session(promoted));
-        const std::int64_t room = TRY(size_of(node, *to.volume));
+        NodeSessions nodes(env_);
+        const std::int64_t room = TRY(driver_of(to.lun).capacity_for(nodes, to, bytes));
         TRY(check_fits(to, room, bytes));
         return room == bytes ? 0 : bytes;
     }
@@ -268,7 +263,7 @@ private:
         const std::string node = TRY(find_host());
         Session host = TRY(env_.remote.open_session(node));
         TRY(check_runs_as_configured(host, topology_, domain_));
-        if (const site::Lun* lun = topology_.lun(how_.to.substr(0, how_.to.find('/')))) {
+        if (const site::Lun* lun = lun_of(topology_, how_.to)) {
             TRY(check_movable_to(host, domain_, device, *lun));
         }
         return device == firmware_state::device ? firmware::volume_mib << 20
@@ -286,15 +281,12 @@ private:
             };
             TRY(edit_topology(env_, keeping_hosts(env_, edit)).map([](const EditedTopology&) {}));
         }
-        plan.slice =
-            TRY(to.file.empty() && device != firmware_state::device ? slice_for(to, bytes) : 0);
+        plan.slice = TRY(device != firmware_state::device ? slice_for(to, bytes) : 0);
         const site::DomainDisk from = TRY(site::choose_disk(topology_, domain_, device));
         BlockCopy copy(env_, domain_, from, to, bytes);
         TRY(copy.prepare());
-        TRY(to.file.empty() ? Status() : create_image(env_, to, bytes));
+        TRY(driver_of(to.lun).begin_copy(env_, to, bytes));
         plan.host = TRY(find_host());
-        const bool multipath =
-            to.lun->multipath() || (from.lun != nullptr && from.lun->multipath());
         // It outlives this process, should that be killed.
         Session guard = TRY(env_.remote.open_session(env_.node));
         std::optional<Session> standby;
@@ -313,17 +305,15 @@ private:
         // At worst they find nothing to do.
         static_cast<void>(guard.commit());
         static_cast<void>(standby && standby->commit());
-        if (multipath) {
-            log_out_of_unused(plan, from.place);
-        }
+        log_out_of_unused(plan, from.place);
         return moved;
     }
 
     /// Otherwise the host does so some minutes later.
     void log_out_of_unused(const site::DiskMove& plan, const std::string& from) {
         if (auto host = env_.remote.open_session(plan.host); host && read_files()) {
-            release_multipath_volumes(env_, *host, topology_, domain_,
-                                      {{plan.device, from}, {plan.device, plan.to}});
+            release_disks(env_, *host, topology_, domain_,
+                          {{plan.device, from}, {plan.device, plan.to}});
         }
     }
 
@@ -348,11 +338,8 @@ private:
             TRY(run_steps(env_, plan_chap_secrets(env_, topology_, {{*vm_, alone}})));
         }
         Session host = TRY(session_for_move(env_, plan.host, name_));
-        TRY(attach_multipath_volume(host, domain_, to));
-        const std::string initiator =
-            TRY(to.lun->multipath()
-                    ? std::string()
-                    : grant_writer(env_, *to.lun, *to.volume, domain_.child("name")->text));
+        TRY(driver_of(to.lun).log_in(host, domain_, to));
+        const std::string initiator = TRY(driver_of(to.lun).grant_to(env_, domain_, to));
         if (!initiator.empty()) {
             domain::set_initiator(disk, initiator);
         }

@@ -2,6 +2,7 @@
 #include <twinsite/deploy/lvm_filter.hpp>
 #include <twinsite/operations/disks/new_disks.hpp>
 #include <twinsite/operations/disks/running_copies.hpp>
+#include <twinsite/site/storage.hpp>
 
 #include <fmt/format.h>
 
@@ -183,7 +184,7 @@ Status add_lvm_filter_step(std::vector<deploy::Step>& steps, Machines& machines,
     if (file.ok() && text) {
         steps.push_back({node, "hide the guests' volume groups from LVM", query});
         steps.back().files = {{.path = deploy::lvm_local_file, .content = *text, .mode = 0644}};
-    } else if (std::ranges::any_of(topology.luns, &site::Lun::multipath)) {
+    } else if (site::any_lun_has(topology, &site::Capabilities::several_paths)) {
         // LVM commands would also hang whenever a multipath device queues.
         machines.env().reporter.findings(deploy::check_lvm_filter(topology, node, settings->out));
     }
@@ -220,7 +221,7 @@ Status NewDisks::check() {
         }
     }
     filter_steps_.clear();
-    const bool multipath = std::ranges::any_of(topology_.luns, &site::Lun::multipath);
+    const bool multipath = site::any_lun_has(topology_, &site::Capabilities::several_paths);
     for (const auto& [node, report] : survey.reports) {
         TRY(report.disks.empty() && !multipath
                 ? Status()

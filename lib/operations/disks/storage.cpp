@@ -1,7 +1,7 @@
 #include "lib/operations/disks/storage.hpp"
 
-#include "lib/operations/disks/datastore_images.hpp"
 #include "lib/operations/disks/image_writes.hpp"
+#include "lib/operations/storage/driver.hpp"
 
 #include <twinsite/base/file.hpp>
 #include <twinsite/base/vm_conventions.hpp>
@@ -276,7 +276,7 @@ Status Storage::discard() {
 
 Result<ExportedImage> Storage::exported(const Snapshot& snapshot, const site::DomainDisk& disk) {
     Session* node = TRY(nodes_.open(snapshot.node));
-    return exports_.in_snapshot(*node, snapshot.path, disk);
+    return driver_of(disk.lun).in_snapshot(exports_, *node, snapshot.path, snapshot.bytes, disk);
 }
 
 Result<Images> Storage::images(const Subject& subject, const Snapshots& snapshots) {
@@ -290,13 +290,8 @@ Result<Images> Storage::images(const Subject& subject, const Snapshots& snapshot
                         fmt::format("the snapshot does not have {}: the disks have changed since",
                                     disk.place));
         }
-        Session* node = TRY(nodes_.open(snapshot->node));
-        auto image = backup::image_of({node, snapshot->path, disk.offset}, disk.device,
-                                      disk.bytes > 0 ? disk.bytes : snapshot->bytes);
-        if (!disk.file.empty()) {
-            const ExportedImage raw = TRY(exported(*snapshot, disk));
-            image = backup::image_of(raw.device, disk.device, raw.bytes);
-        }
+        const ExportedImage raw = TRY(exported(*snapshot, disk));
+        auto image = backup::image_of(raw.device, disk.device, raw.bytes);
         for (auto* access : {&image.digest, &image.read}) {
             *access = [this, plain = *access](std::int64_t block) -> Result<std::string> {
                 TRY(watch());

@@ -56,7 +56,7 @@ public:
     /// is promoted: its disks are then needed for the guests.
     Result<Images> images(const Subject& subject, const Snapshots& snapshots);
 
-    /// DISK, an image file, as SNAPSHOT has it. Valid until a snapshot is removed or kept.
+    /// DISK as SNAPSHOT has it. Valid until a snapshot is removed or kept.
     Result<ExportedImage> exported(const backup::Snapshot& snapshot, const site::DomainDisk& disk);
 
     /// Overwrites the disks of SUBJECT, whose VMs have to be stopped. Once it has begun, they do

@@ -3,6 +3,7 @@
 #include <twinsite/base/text.hpp>
 #include <twinsite/operations/disks/guests.hpp>
 #include <twinsite/operations/disks/subject.hpp>
+#include <twinsite/site/storage.hpp>
 
 #include <fmt/format.h>
 
@@ -26,7 +27,7 @@ Result<Disks> disks_of_vm(const site::Topology& topology, const std::string& nam
                         fmt::format("{} of {} is {}, which is not on any of its LUNs", disk.device,
                                     name, disk.place));
         }
-        if (!disk.file.empty() && disk.bytes > 0) {
+        if (site::capabilities_of(*disk.lun).image_files && disk.bytes > 0) {
             return fail(ErrorKind::conflict,
                         fmt::format("{} of {} is a slice of an image file, which is not supported",
                                     disk.device, name));

@@ -1,8 +1,8 @@
 #include "lib/operations/disks/switchover.hpp"
 
 #include "lib/operations/disks/block_copy.hpp"
-#include "lib/operations/disks/datastore_images.hpp"
 #include "lib/operations/guest/commands.hpp"
+#include "lib/operations/storage/driver.hpp"
 
 #include <twinsite/base/file.hpp>
 #include <twinsite/base/text.hpp>

@@ -1,6 +1,6 @@
-#include "lib/operations/disks/datastore_images.hpp"
 #include "lib/operations/disks/host_aliases.hpp"
 #include "lib/operations/guest/commands.hpp"
+#include "lib/operations/storage/driver.hpp"
 
 #include <twinsite/backup/snapshot.hpp>
 #include <twinsite/base/file.hpp>
@@ -48,7 +48,7 @@ std::string place_within(const Subject& subject, const std::vector<site::DomainD
 Status check_no_domain_uses(Session& host, const site::Topology& topology, const Subject& subject) {
     const auto names = TRY(active_domain_names(host, topology.xen()));
     const bool has_datastore = std::ranges::any_of(
-        subject.disks, [](const auto& disk) { return disk.lun->is_datastore(); });
+        subject.disks, [](const auto& disk) { return holds_image_files(disk.lun); });
     for (const std::string& name : names) {
         const auto domain = host.run(DomainCommands(name).dump_xml()).and_then(cluster::parse_xml);
         if (!domain) {
@@ -99,7 +99,8 @@ Status check_unassigned_on(Session& node, const Subject& subject) {
     for (const site::DomainDisk& disk : subject.disks) {
         const auto same = find_disk(theirs, disk.place);
         for (const site::Vm& vm : theirs.vms) {
-            if (same && disk.file.empty() && vm.uses(*same->lun, *same->volume)) {
+            if (same && driver_of(same->lun).is_listed(*same) &&
+                vm.uses(*same->lun, *same->volume)) {
                 return fail(ErrorKind::conflict,
                             fmt::format("{} belongs to {} according to the topology on {}; run "
                                         "\"twinsite sync\" on the node with the current topology",
@@ -168,20 +169,6 @@ Status check_idle_everywhere(NodeSessions& nodes, const site::Topology& topology
     return check_no_other_vm_refers(nodes, topology, subject);
 }
 
-/// The topology does not say which images of a datastore a VM has.
-Status check_in_no_domain(const site::Topology& topology, const NamedDisk& image) {
-    const std::string name = name_of(image);
-    for (const site::Vm& vm : topology.vms) {
-        const site::Xml domain =
-            TRY(vm.uses(*image.lun, *image.volume) ? read_domain(vm) : site::Xml());
-        if (std::ranges::count(site::referenced_disks(topology, domain), name,
-                               &site::DomainDisk::place) > 0) {
-            return fail(ErrorKind::conflict, fmt::format("{} is a disk of {}", name, vm.name));
-        }
-    }
-    return {};
-}
-
 Status check_owned_on(Session& node, const std::string& disk) {
     const deploy::Lvm lvm = TRY(lvm_on(node));
     const deploy::LogicalVolume* volume = lvm.find(disk);
@@ -214,8 +201,7 @@ Status prove_unused(Environment& env, const site::Topology& topology,
                     const std::vector<NamedDisk>& disks) {
     Subject subject;
     for (const NamedDisk& disk : disks) {
-        TRY(disk.file.empty() ? site::check_unused(topology, *disk.lun, *disk.volume)
-                              : check_in_no_domain(topology, disk));
+        TRY(driver_of(disk.lun).check_unassigned(topology, disk));
         subject.disks.push_back({{}, name_of(disk), disk.lun, disk.volume, 0, 0, disk.file});
     }
     NodeSessions nodes(env);

@@ -1,6 +1,6 @@
 #include "lib/operations/exports/client_settings.hpp"
 
-#include "lib/operations/multipath/volumes.hpp"
+#include "lib/operations/storage/driver.hpp"
 
 #include <twinsite/base/scsi_identity.hpp>
 #include <twinsite/base/text.hpp>
@@ -68,7 +68,7 @@ systemctl enable --now "$unit.timer"
 )";
 
 std::string linux_client_script(const ClientAccess& access) {
-    const bool several_paths = access.lun.multipath();
+    const bool several_paths = site::capabilities_of(access.lun).several_paths;
     std::string script = fmt::format(
         "# Run as root, with the password in CHAP_PASSWORD. Requires open-iscsi{}.\n"
         "# The volume appears as {}.\n"
@@ -111,7 +111,7 @@ std::string esxi_client_script(const ClientAccess& access) {
                     "# The adapter must have the name {}. The volume appears as naa.{}.\n"
                     "adapter=vmhba64 # see \"esxcli iscsi adapter list\"\n",
                     access.client.initiator, access.wwid.substr(1));
-    if (access.lun.multipath()) {
+    if (site::capabilities_of(access.lun).several_paths) {
         script += fmt::format("esxcli storage nmp satp rule add --device naa.{} "
                               "--satp VMW_SATP_ALUA --psp VMW_PSP_MRU\n",
                               access.wwid.substr(1));
@@ -161,7 +161,7 @@ Result<Json> client_settings(const NamedDisk& disk, const site::Client& client,
     const site::Lun& lun = *disk.lun;
     const std::string wwid = site::wwid_of(lun, *disk.volume);
     ClientAccess access{lun, client, {lun.address.ip}, {}, wwid, "/dev/disk/by-id/scsi-" + wwid};
-    if (lun.multipath()) {
+    if (site::capabilities_of(lun).several_paths) {
         access.addresses = lun.service_ips();
         access.device = site::multipath_device(lun, *disk.volume);
     }

@@ -11,6 +11,7 @@
 #include <twinsite/operations/exports.hpp>
 #include <twinsite/operations/kept_hosts.hpp>
 #include <twinsite/operations/prediction.hpp>
+#include <twinsite/site/storage.hpp>
 
 #include <fmt/format.h>
 
@@ -66,7 +67,7 @@ Edit setting_clients(const site::Lun& lun, const std::vector<site::Client>& clie
 Status check_exportable(Environment& env, const site::Topology& topology, const NamedDisk& disk,
                         const ExportVolumeRequest& request) {
     const site::Lun& lun = *disk.lun;
-    if (!lun.has_target()) {
+    if (!site::capabilities_of(lun).iscsi) {
         return fail(ErrorKind::conflict, lun.name + " has no iSCSI target");
     }
     if (!lun.has_grants() || !lun.target.grant_enforce) {

@@ -5,6 +5,7 @@
 #include <twinsite/base/text.hpp>
 #include <twinsite/operations/grants.hpp>
 #include <twinsite/site/domain.hpp>
+#include <twinsite/site/storage.hpp>
 
 #include <fmt/format.h>
 
@@ -21,7 +22,7 @@ Result<grant::Reply> ask_about_volume(Environment& env, const site::Lun& lun,
                                  external ? grant::Access::shared : grant::Access::exclusive}}};
     grant::Endpoint endpoint{lun.address.ip, lun.target.iqn,
                              static_cast<std::uint16_t>(lun.target.grant_port)};
-    if (lun.multipath()) {
+    if (site::capabilities_of(lun).several_paths) {
         set_grant_hosts(endpoint, lun.service_ips());
     }
     grant::NetworkClient client(env.clock, env.path(grant::default_key_file));

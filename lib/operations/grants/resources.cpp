@@ -1,7 +1,7 @@
 #include "lib/operations/grants/resources.hpp"
 
 #include "lib/operations/guest/commands.hpp"
-#include "lib/operations/multipath/volumes.hpp"
+#include "lib/operations/storage/driver.hpp"
 
 #include <twinsite/base/file.hpp>
 #include <twinsite/base/scsi_identity.hpp>

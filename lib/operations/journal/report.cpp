@@ -8,6 +8,7 @@
 #include <twinsite/grant/grant.hpp>
 #include <twinsite/operations/history.hpp>
 #include <twinsite/operations/json.hpp>
+#include <twinsite/site/storage.hpp>
 
 #include <fmt/chrono.h>
 #include <fmt/format.h>
@@ -61,7 +62,7 @@ public:
         TRY(collect("lvm.txt", {"lvs", "--all"}));
         TRY(collect("domains.txt", DomainCommands::overview()));
         TRY(collect("kernel.txt", {"dmesg"}));
-        if (std::ranges::any_of(topology_.luns, &site::Lun::multipath)) {
+        if (site::any_lun_has(topology_, &site::Capabilities::several_paths)) {
             TRY(collect("multipath.txt", {"multipathd", "show", "topology"}));
             TRY(collect("iscsi-sessions.txt", {"iscsiadm", "--mode", "session", "--print", "1"}));
         }

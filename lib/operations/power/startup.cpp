@@ -8,6 +8,7 @@
 #include <twinsite/site/drain.hpp>
 #include <twinsite/site/power.hpp>
 #include <twinsite/site/site_map.hpp>
+#include <twinsite/site/storage.hpp>
 
 #include <fmt/format.h>
 
@@ -22,7 +23,9 @@ constexpr std::chrono::minutes joining_timeout{3};
 
 std::string unserved_lun(const site::SiteMap& map) {
     for (const site::LunEntry& lun : map.luns) {
-        if (!lun.disabled && (lun.lun->converged() ? lun.promoted_on : lun.served_on).empty()) {
+        if (!lun.disabled &&
+            (!site::capabilities_of(*lun.lun).fails_over ? lun.promoted_on : lun.served_on)
+                .empty()) {
             return fmt::format("the LUN {} has not started", lun.lun->name);
         }
     }

@@ -1,7 +1,7 @@
 // `deploy`: from hosts with the packages to a running cluster. Each run probes the hosts and plans
 // only what is missing.
-#include "lib/operations/provision/host_setup.hpp"
 #include "lib/operations/provision/stages.hpp"
+#include "lib/operations/storage/host_setup.hpp"
 
 #include <twinsite/base/text.hpp>
 #include <twinsite/deploy/requirements.hpp>
@@ -87,9 +87,7 @@ private:
         if (!machines_.all_reachable()) {
             return {}; // the preflight fails
         }
-        for (const auto feature : {plan_datastore_hosts, plan_multipath_hosts}) {
-            setup_.append(TRY(feature(machines_)));
-        }
+        setup_ = TRY(plan_storage_hosts(machines_));
         return {};
     }
 

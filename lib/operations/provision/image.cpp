@@ -1,7 +1,7 @@
 #include "lib/operations/provision/image.hpp"
 
-#include "lib/operations/multipath/volumes.hpp"
 #include "lib/operations/provision/image_integrity.hpp"
+#include "lib/operations/storage/driver.hpp"
 
 #include <twinsite/base/file.hpp>
 #include <twinsite/base/json_input.hpp>
@@ -130,22 +130,6 @@ Result<SourceImage> read_image_facts(Environment& env, const std::string& name) 
     return image;
 }
 
-/// QEMU's initiator knows no ALUA, so it must log in to the node that serves the LUN.
-Result<std::vector<std::string>> serving_addresses(Environment& env, const site::Lun& lun) {
-    if (!lun.multipath()) {
-        return std::vector{lun.address.ip};
-    }
-    const Live live = TRY(read_cluster(env));
-    const std::string node = TRY(promoted_on(live.state, lun));
-    std::vector<std::string> addresses;
-    for (const site::Portal& portal : lun.portals()) {
-        if (portal.node == node) {
-            addresses.push_back(portal.ip);
-        }
-    }
-    return addresses;
-}
-
 /// Runs qemu-img with OPTIONS, then SOURCES, then DISK as its arguments. GRANTED: the initiator
 /// name on a LUN with grants.
 Result<process::Command> volume_command(const std::vector<std::string>& options,
@@ -176,8 +160,8 @@ Result<process::Command> volume_command(const std::vector<std::string>& options,
     }
     argv.emplace_back("--");
     argv.insert(argv.end(), sources.begin(), sources.end());
-    argv.push_back(!disk.lun->has_target() ? volume_location(disk)
-                                           : "json:" + Json{{"file", file}}.dump());
+    argv.push_back(!site::capabilities_of(*disk.lun).iscsi ? driver_of(disk.lun).location(disk)
+                                                           : "json:" + Json{{"file", file}}.dump());
     return command;
 }
 
@@ -189,7 +173,7 @@ struct ReachedVolume {
 /// Over the first fabric that works.
 Result<ReachedVolume> reach_volume(Environment& env, const NamedDisk& disk, const std::string& vm) {
     const std::string granted = TRY(grant_reader(env, *disk.lun));
-    const auto addresses = TRY(serving_addresses(env, *disk.lun));
+    const auto addresses = TRY(driver_of(disk.lun).addresses(env, *disk.lun));
     Error error{ErrorKind::unreachable, "the promoted node has no portal"};
     for (const std::string& address : addresses) {
         const auto command = TRY(
@@ -237,19 +221,6 @@ Status check_image_fits(const SourceImage& image, const NamedDisk& disk, std::in
                             one_line(image.path), in_mib(image.bytes)));
 }
 
-std::string volume_location(const NamedDisk& disk) {
-    if (!disk.file.empty()) {
-        return site::image_path(*disk.lun, disk.file);
-    }
-    if (disk.lun->converged()) {
-        return disk.volume->device;
-    }
-    const std::string portal =
-        disk.lun->multipath() ? "ACTIVE-PORTAL" : iscsi_portal(disk.lun->address.ip);
-    return fmt::format("iscsi://{}/{}/{}", portal.substr(0, portal.rfind(':')),
-                       disk.lun->target.iqn, disk.volume->number);
-}
-
 Result<std::int64_t> probe_volume(Environment& env, const NamedDisk& disk, const std::string& vm,
                                   bool is_new) {
     Result<ReachedVolume> info;
@@ -262,7 +233,8 @@ Result<std::int64_t> probe_volume(Environment& env, const NamedDisk& disk, const
         return fail(ErrorKind::unreachable,
                     fmt::format("cannot open {}: {}; check that the LUN is running (\"twinsite "
                                 "status\") and reachable from this host",
-                                volume_location(disk), volume_error_reason(info.error().message)));
+                                driver_of(disk.lun).location(disk),
+                                volume_error_reason(info.error().message)));
     }
     return info->bytes;
 }
@@ -272,13 +244,13 @@ Status write_image(Environment& env, const SourceImage& image, const NamedDisk& 
     // With its default cache mode, qemu-img would never flush the target.
     std::vector<std::string> convert{
         "convert", "-p", "-n",         "-W", "-t",
-        "none",    "-f", image.format, "-O", disk.file.empty() ? "raw" : "qcow2"};
+        "none",    "-f", image.format, "-O", holds_image_files(disk.lun) ? "qcow2" : "raw"};
     if (is_zero) {
         convert.emplace_back("--target-is-zero");
     }
     const std::string granted = TRY(grant_writer(env, *disk.lun, *disk.volume, import_owner));
     std::string address = disk.lun->address.ip;
-    if (disk.lun->multipath()) {
+    if (site::capabilities_of(*disk.lun).several_paths) {
         address = TRY(reach_volume(env, disk, vm)).address;
     }
     const auto command = TRY(volume_command(convert, {image.path}, disk, vm, granted, address));

@@ -19,9 +19,6 @@ Result<SourceImage> inspect_image(Environment& env, const std::string& name);
 /// Error conflict: IMAGE is larger than the CAPACITY bytes of DISK.
 Status check_image_fits(const SourceImage& image, const NamedDisk& disk, std::int64_t capacity);
 
-/// The device or the iSCSI URL, for messages.
-std::string volume_location(const NamedDisk& disk);
-
 /// The size in bytes. Logs in as VM would. IS_NEW: wait for the target to export the volume.
 Result<std::int64_t> probe_volume(Environment& env, const NamedDisk& disk, const std::string& vm,
                                   bool is_new);

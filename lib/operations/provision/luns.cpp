@@ -1,8 +1,6 @@
 // Adds or grows a LUN or a volume while the others stay online.
-#include "lib/operations/disks/datastore_images.hpp"
-#include "lib/operations/guest/commands.hpp"
-#include "lib/operations/multipath/volumes.hpp"
 #include "lib/operations/provision/stages.hpp"
+#include "lib/operations/storage/driver.hpp"
 
 #include <twinsite/base/text.hpp>
 #include <twinsite/base/value_rules.hpp>
@@ -12,7 +10,6 @@
 #include <twinsite/operations/disks/mirror_growth.hpp>
 #include <twinsite/operations/live.hpp>
 #include <twinsite/site/domain.hpp>
-#include <twinsite/site/ids.hpp>
 
 #include <fmt/format.h>
 
@@ -51,7 +48,8 @@ site::Lun with_grant_volume(Environment& env, site::Topology topology, site::Lun
     lun.target.grant_volume.clear();
     lun.target.external_volumes.clear();
     lun.target.grant_enforce = true;
-    if (!lun.has_target() || std::ranges::none_of(topology.luns, &site::Lun::has_grants)) {
+    if (!site::capabilities_of(lun).iscsi ||
+        std::ranges::none_of(topology.luns, &site::Lun::has_grants)) {
         return lun;
     }
     topology.luns.push_back(lun);
@@ -63,25 +61,6 @@ site::Lun with_grant_volume(Environment& env, site::Topology topology, site::Lun
     }
     extended->target.grant_volume = extended->volumes.back().name;
     return *std::move(extended);
-}
-
-/// For the running guests that have the whole disk.
-std::vector<deploy::Step> guest_resizes(const site::Topology& topology, const NamedDisk& disk,
-                                        const site::ClusterState& state, std::int64_t bytes) {
-    std::vector<deploy::Step> steps;
-    for (const site::Vm& vm : topology.vms) {
-        const site::ResourceState* resource = state.resource(site::vm_id(vm.name));
-        if (!vm.uses(*disk.lun, *disk.volume) || resource == nullptr || resource->running.empty()) {
-            continue;
-        }
-        const site::Xml domain = read_domain(vm).value_or(site::Xml());
-        for (const std::string& device : site::whole_disks_on(*disk.lun, *disk.volume, domain)) {
-            steps.push_back({resource->running.front().node,
-                             fmt::format("resize {} of {}", device, vm.name),
-                             {DomainCommands(domain).resize_disk(device, bytes), {}}});
-        }
-    }
-    return steps;
 }
 
 /// `move disk` makes one whenever the new volume is larger than the disk.
@@ -111,16 +90,7 @@ Status grow_disk(Environment& env, const site::Topology& topology, const std::st
     machines.look(Machines::Scope::storage);
     TRY(machines.all_reachable());
     const std::int64_t bytes = TRY(grow_mirror(machines, topology, disk));
-    if (disk.lun->is_datastore()) {
-        return grow_file_system(env, disk);
-    }
-    TRY(resize_multipath_volume(env, topology, disk, bytes));
-    if (topology.xen()) { // libvirt's driver has no blockresize
-        env.reporter.note("A running Xen guest may need a restart to see the new size.");
-        return {};
-    }
-    const Live live = TRY(read_cluster(env));
-    return machines.take(guest_resizes(topology, disk, live.state, bytes));
+    return driver_of(disk.lun).announce_size(env, topology, disk, bytes);
 }
 
 } // namespace
@@ -191,10 +161,12 @@ Result<Plan> plan(Environment& env, const AddLunRequest& request) {
 
 Result<Plan> plan(Environment& env, const GrowRequest& request) {
     const site::Topology topology = TRY(load_topology(env));
-    const NamedDisk old = TRY(find_disk(topology, request.name));
-    if (!old.file.empty()) {
-        return plan_image_growth(env, topology, old, request.size_mib << 20);
-    }
+    const NamedDisk disk = TRY(find_disk(topology, request.name));
+    return driver_of(disk.lun).plan_growth(env, topology, disk, request);
+}
+
+Result<Plan> plan_volume_growth(Environment& env, const site::Topology& topology,
+                                const NamedDisk& old, const GrowRequest& request) {
     TRY(check_not_grant_volume(old));
     if (request.size_mib < old.volume->size_mib) {
         return fail(ErrorKind::conflict, fmt::format("{} has {} MiB, and cannot be shrunk",
@@ -217,7 +189,7 @@ Result<Plan> plan(Environment& env, const GrowRequest& request) {
     if (old.lun->client_of(*old.volume) != nullptr) {
         result.summary =
             "Rescan the volume on its clients now. On Linux: iscsiadm -m session --rescan";
-        if (old.lun->multipath()) {
+        if (site::capabilities_of(*old.lun).several_paths) {
             result.summary += "; multipathd resize map " + site::wwid_of(*old.lun, *old.volume);
         }
     }

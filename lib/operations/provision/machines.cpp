@@ -1,5 +1,4 @@
-
-#include "lib/operations/multipath/volumes.hpp"
+#include "lib/operations/storage/driver.hpp"
 
 #include <twinsite/base/file.hpp>
 #include <twinsite/base/text.hpp>
@@ -64,7 +63,7 @@ Result<deploy::FilesByNode> topology_copies(const Environment& env,
 }
 
 bool needs_multipath_release(const site::Lun& lun) {
-    return lun.multipath() || !lun.target.clients.empty() ||
+    return site::capabilities_of(lun).several_paths || !lun.target.clients.empty() ||
            !lun.target.reservation_volumes.empty();
 }
 

@@ -1,5 +1,6 @@
 // Removes a VM, a LUN or a volume permanently.
 #include "lib/operations/provision/stages.hpp"
+#include "lib/operations/storage/driver.hpp"
 
 #include <twinsite/base/text.hpp>
 #include <twinsite/operations/disks/guests.hpp>
@@ -66,9 +67,6 @@ Result<Plan> plan_data_deletion(Environment& env, const std::shared_ptr<site::To
 Status check_volume_removable(const site::Topology& topology, const NamedDisk& disk,
                               const std::string& name) {
     const site::Lun& lun = *disk.lun;
-    if (!disk.file.empty()) {
-        return bad_request(name + " is an image file; delete it with rm once no VM uses it");
-    }
     if (lun.volumes.size() == 1) {
         return fail(ErrorKind::conflict,
                     fmt::format("{0} is the only disk of {1}: \"twinsite lun remove {1}\"", name,
@@ -208,6 +206,11 @@ Result<Plan> plan(Environment& env, const RemoveVolumeRequest& request) {
         return finish_removal(env);
     }
     const NamedDisk disk = TRY(find_disk(*topology, request.name));
+    return driver_of(disk.lun).plan_removal(env, topology, disk, request);
+}
+
+Result<Plan> plan_volume_removal(Environment& env, const std::shared_ptr<site::Topology>& topology,
+                                 const NamedDisk& disk, const RemoveRequest& request) {
     TRY(check_volume_removable(*topology, disk, request.name));
     Plan clean_up{
         {{.node = env.node,

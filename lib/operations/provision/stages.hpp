@@ -51,6 +51,11 @@ Plan plan_chap_secrets(Environment& env, const site::Topology& topology,
 
 Result<Edit> adding_volume(const site::Topology& topology, const AddVolumeRequest& request);
 Status check_not_grant_volume(const NamedDisk& disk);
+Result<Plan> plan_volume_growth(Environment& env, const site::Topology& topology,
+                                const NamedDisk& old, const GrowRequest& request);
+/// DISK points into TOPOLOGY.
+Result<Plan> plan_volume_removal(Environment& env, const std::shared_ptr<site::Topology>& topology,
+                                 const NamedDisk& disk, const RemoveRequest& request);
 
 /// Removes from Pacemaker what EDIT removes from BEFORE, runs CLEAN_UP, and only then changes the
 /// file, so that an interrupted run still finds the object.

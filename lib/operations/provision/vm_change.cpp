@@ -1,9 +1,10 @@
 // Turns the options of `vm set` into a new domain XML. On a resumed run, it may already have them.
 #include "lib/operations/provision/vm_change.hpp"
 
-#include "lib/operations/disks/datastore_images.hpp"
+#include "lib/operations/storage/driver.hpp"
 
 #include <twinsite/base/text.hpp>
+#include <twinsite/operations/disks/unused.hpp>
 #include <twinsite/site/domain.hpp>
 #include <twinsite/site/domain_edit.hpp>
 #include <twinsite/site/firmware_state.hpp>
@@ -77,14 +78,11 @@ public:
     Status add_disk(const std::string& word) {
         const bool is_size =
             word.find_first_of("0123456789") == 0 && !find_disk(change_.storage, word);
-        const bool is_file =
-            datastore_of(change_.storage, is_size ? change_.vm.luns.front() : word) != nullptr;
-        const std::string name = TRY(is_file   ? (is_size ? create_file(word) : existing_file(word))
-                                     : is_size ? create_volume(word)
-                                               : choose(word));
+        const std::string name = TRY(is_size ? create_disk(word) : choose(word));
         const NamedDisk disk = TRY(find_disk(change_.storage, name));
         const std::string place = name_of(disk);
         TRY(check_attachable(disk, place));
+        TRY(is_size ? Status() : adopt_disk(disk));
         auto present = site::domain_disks(change_.storage, domain_);
         std::erase_if(present, [&](auto& each) { return each.place != place || each.bytes > 0; });
         const std::string device =
@@ -202,63 +200,55 @@ private:
         return site::add_cd_drive(domain_, change_.live);
     }
 
-    Result<std::string> create_volume(const std::string& size) {
+    Result<std::string> create_disk(const std::string& size) {
         const std::int64_t mib = TRY(or_bad_request(parse_disk_mib(size)));
         const site::Vm& vm = change_.vm;
         const std::string lun =
-            TRY(or_bad_request(lun_for_new_volumes(change_.storage, vm.home, vm.luns.front())));
-        int number = 2;
-        while (find_disk(change_.storage, additional_volume_name(lun, vm.name, number))) {
-            ++number;
+            TRY(or_bad_request(lun_for_new_disks(change_.storage, vm.home, vm.luns.front())));
+        const DiskDriver& driver = driver_of(change_.storage, lun);
+        std::string unused;
+        for (int number = 2; unused.empty(); ++number) {
+            unused = additional_disk_name(change_.storage, lun, vm.name, number);
+            if (std::ranges::count(change_.attached, unused) > 0 ||
+                TRY(driver.exists(env_, change_.storage, unused))) {
+                unused.clear();
+            }
         }
-        const std::string unused = additional_volume_name(lun, vm.name, number);
         std::string name = choose(unused);
         // A new volume is assigned in the same step, so this one was created by another command.
         if (const auto taken = find_disk(change_.storage, name);
             taken && !vm.uses(*taken->lun, *taken->volume)) {
             name = change_.choices[choice_key(change_.choices.size() - 1)] = unused;
         }
-        const bool exists = find_disk(change_.storage, name).has_value();
-        const Edit edit = TRY(adding_volume(change_.storage, {name, mib}));
+        const bool was_known = find_disk(change_.storage, name).has_value();
+        const Edit edit = TRY(driver.adding(change_.storage, name, mib));
         change_.add_volumes = in_sequence({change_.add_volumes, edit});
         change_.storage = TRY(or_bad_request(edit_topology(env_, change_.add_volumes))).topology;
         const NamedDisk disk = TRY(find_disk(change_.storage, name));
-        TRY(exists ? Status() : check_no_leftover_disks(env_, disk, "--add-disk"));
-        change_.new_volumes.push_back(name);
+        if (!was_known || !driver.is_listed(disk)) {
+            change_.disk_steps.append(
+                TRY(driver.plan_creation(env_, disk, mib << 20, "--add-disk")));
+        }
+        if (driver.is_listed(disk)) {
+            change_.new_volumes.push_back(name);
+        }
         return name;
     }
 
-    Result<std::string> create_file(const std::string& size) {
-        const std::int64_t mib = TRY(or_bad_request(parse_disk_mib(size)));
-        std::string name;
-        for (int number = 2; name.empty(); ++number) {
-            name =
-                additional_volume_name(change_.vm.luns.front(), change_.vm.name, number) + ".qcow2";
-            const NamedDisk candidate = TRY(find_disk(change_.storage, name));
-            if (std::ranges::count(change_.attached, name) > 0 ||
-                TRY(image_allocation(env_, candidate))) {
-                name.clear();
-            }
+    Status adopt_disk(const NamedDisk& disk) {
+        const DiskDriver& driver = driver_of(disk.lun);
+        if (std::ranges::count(change_.new_volumes, name_of(disk)) > 0) {
+            return {};
         }
-        name = choose(name);
-        const NamedDisk image = TRY(find_disk(change_.storage, name));
-        change_.image_files.append(TRY(plan_new_image(env_, image, mib << 20)));
-        return name;
+        change_.disk_steps.append(TRY(driver.plan_use(env_, change_.storage, disk, "qcow2")));
+        // admit_domain() refuses an unlisted disk that another VM has.
+        if (driver.is_listed(disk) && !change_.vm.uses(*disk.lun, *disk.volume)) {
+            TRY(prove_unused(env_, change_.storage, {disk}));
+        }
+        return driver.check_exported(env_, disk, change_.vm.name, false);
     }
 
-    /// admit_domain() refuses an image that another VM has.
-    Result<std::string> existing_file(const std::string& name) {
-        const NamedDisk image = TRY(find_disk(change_.storage, name));
-        if (image.file.empty()) {
-            return bad_request(
-                fmt::format("{0} is a datastore; name an image, such as {0}/data.qcow2", name));
-        }
-        TRY(image_capacity(env_, image).map([](std::int64_t) {}));
-        change_.image_files.add(adoption_step(env_, image));
-        return choose(name);
-    }
-
-    Status check_attachable(const NamedDisk& disk, const std::string& place) {
+    [[nodiscard]] Status check_attachable(const NamedDisk& disk, const std::string& place) const {
         TRY(check_not_grant_volume(disk));
         if (std::ranges::count(change_.detached, place) > 0) {
             return bad_request(place + " is both removed and added");
@@ -268,16 +258,7 @@ private:
                         place + " is open to external initiators; add it to the domain XML as "
                                 "<shareable/>");
         }
-        if (!disk.file.empty() || std::ranges::count(change_.new_volumes, place) > 0) {
-            return {};
-        }
-        if (!change_.vm.uses(*disk.lun, *disk.volume)) {
-            TRY(find_unused(env_, change_.storage, place).map([](const NamedDisk&) {}));
-        }
-        TRY(check_no_partial_image(env_, change_.storage, place));
-        return disk.lun->converged()
-                   ? Status()
-                   : probe_volume(env_, disk, change_.vm.name, false).map([](std::int64_t) {});
+        return {};
     }
 
     Environment& env_;

@@ -18,7 +18,7 @@ struct VmChange {
     Edit add_volumes = unchanged;
     site::Topology storage; ///< with those volumes
     std::vector<std::string> new_volumes;
-    Plan image_files;                  ///< creates or adopts those that are attached
+    Plan disk_steps;                   ///< for attached disks that the topology does not list
     std::vector<std::string> attached; ///< volumes, including the new ones
     std::vector<std::string> detached;
     std::vector<std::string> bridges;

@@ -1,6 +1,6 @@
 #include "lib/operations/provision/vm_design.hpp"
 
-#include "lib/operations/disks/datastore_images.hpp"
+#include "lib/operations/storage/driver.hpp"
 
 #include <twinsite/base/file.hpp>
 #include <twinsite/base/text.hpp>
@@ -22,69 +22,23 @@ namespace twinsite::operations {
 
 namespace {
 
-Result<Edit> adding_vm_volume(const site::Topology& topology, const std::string& name,
-                              std::int64_t size_mib) {
-    if (name.find('/') == std::string::npos) {
-        return fail(ErrorKind::invalid_config, "--disk-size requires --site or --lun LUN/VOLUME");
-    }
-    if (size_mib == 0) {
-        return fail(ErrorKind::invalid_config, "a new volume requires --disk-size or --image");
-    }
-    return adding_volume(topology, {name, size_mib}).map_error([&](const Error& error) {
-        return error.in(
-            fmt::format("create {} with \"twinsite volume add\" and use --lun", printable(name)));
-    });
-}
-
-/// Without a file, DISK stands for the images that the given domain XML has on that datastore.
-Status design_image_file(VmDesign& design, DesignedDisk disk, std::int64_t size_mib) {
-    const NamedDisk file = TRY(find_disk(design.storage.topology, disk.name));
-    disk.on_datastore = true;
-    disk.file_bytes = size_mib == 0 && disk.image ? disk.image->bytes : size_mib << 20;
-    if (disk.file_bytes > 0) {
-        disk.volume = DesignedDisk::Volume::to_create;
-    }
-    TRY(disk.image ? check_image_fits(*disk.image, file, disk.file_bytes) : Status());
-    design.disks.push_back(std::move(disk));
-    return {};
-}
-
 Status design_vm_disk(Environment& env, VmDesign& design, const std::string& name,
                       const AdditionalDisk& contents, bool is_new) {
     const site::Topology& topology = design.storage.topology;
-    DesignedDisk disk{name};
+    DesignedDisk disk{.name = name, .bytes = contents.size_mib << 20};
     if (!contents.image.empty()) {
         disk.image = TRY(inspect_image(env, contents.image));
     }
-    if (datastore_of(topology, name) != nullptr) {
-        design.storage = TRY(edit_topology(env, design.add_volumes));
-        return design_image_file(design, std::move(disk), contents.size_mib);
+    const Edit edit = TRY(driver_of(topology, name).design(env, topology, disk, is_new));
+    if (disk.volume == DesignedDisk::Volume::from_interrupted_run &&
+        std::ranges::count(design.disks, disk.name, &DesignedDisk::name) > 0) {
+        return fail(volume_exists(disk.name));
     }
-    if (const auto found = find_disk(topology, name)) {
-        TRY(check_not_grant_volume(*found));
-        disk.name = site::volume_name(*found->lun, *found->volume);
-    }
-    if (!is_new) {
-        disk.volume = DesignedDisk::Volume::existing;
-    } else if (!find_disk(topology, disk.name)) {
-        disk.volume = DesignedDisk::Volume::to_create;
-        const std::int64_t image_mib = disk.image ? ((disk.image->bytes - 1) >> 20) + 1 : 0;
-        const Edit edit = TRY(adding_vm_volume(
-            topology, disk.name, contents.size_mib > 0 ? contents.size_mib : image_mib));
-        design.add_volumes = in_sequence({design.add_volumes, edit});
-    } else if (topology_committed(env) &&
-               std::ranges::count(design.disks, disk.name, &DesignedDisk::name) == 0) {
-        disk.volume = DesignedDisk::Volume::from_interrupted_run;
-    } else {
-        return fail(ErrorKind::conflict,
-                    fmt::format("volume {0} already exists and may hold data; to use it, specify "
-                                "--lun {0} without --site and --disk-size (--image overwrites it)",
-                                disk.name));
-    }
+    design.add_volumes = in_sequence({design.add_volumes, edit});
     design.storage = TRY(edit_topology(env, design.add_volumes));
-    if (disk.image && contents.size_mib > 0) {
-        const NamedDisk volume = TRY(find_disk(design.storage.topology, disk.name));
-        TRY(check_image_fits(*disk.image, volume, contents.size_mib << 20));
+    if (disk.image && disk.bytes > 0) {
+        const NamedDisk place = TRY(find_disk(topology, disk.name));
+        TRY(check_image_fits(*disk.image, place, disk.bytes));
     }
     design.disks.push_back(std::move(disk));
     return {};
@@ -109,8 +63,7 @@ Status design_vm_disks(Environment& env, VmDesign& design, const site::Topology&
     const std::string lun = first.substr(0, first.find('/'));
     int number = 1;
     for (const AdditionalDisk& disk : more) {
-        const std::string name = additional_volume_name(lun, add.vm.name, ++number) +
-                                 (design.disks.front().on_datastore ? ".qcow2" : "");
+        const std::string name = additional_disk_name(topology, lun, add.vm.name, ++number);
         TRY(design_vm_disk(env, design, name, disk, true));
     }
     return {};
@@ -123,13 +76,10 @@ Status attach_additional_disks(const VmDesign& design, site::Xml& domain) {
         const NamedDisk disk = TRY(find_disk(topology, each.name));
         auto foreign = site::guest_disks(topology, domain);
         std::erase_if(foreign, [](const site::DomainDisk& one) { return one.volume != nullptr; });
-        if (each.image && !foreign.empty() && each.on_datastore) {
-            site::set_image_source(*site::disk_called(domain, foreign.front().device), *disk.lun,
-                                   disk.file);
-        } else if (each.image && !foreign.empty()) {
-            site::set_source(*site::disk_called(domain, foreign.front().device), *disk.lun,
-                             *disk.volume);
-            site::attach_volume(domain, *disk.lun, *disk.volume);
+        if (each.image && !foreign.empty()) {
+            site::set_disk_source(*site::disk_called(domain, foreign.front().device), *disk.lun,
+                                  *disk.volume, disk.file);
+            site::attach_disk(domain, *disk.lun, *disk.volume, disk.file);
         } else {
             add_named_disk(domain, {}, topology, disk);
         }
@@ -185,6 +135,7 @@ Status design_vm_firmware(Environment& env, VmDesign& design, const AddVmRequest
         TRY(design_firmware(env, design.storage.topology, add, design.disks.front().name, domain));
     if (const std::string& name = design.firmware.volume; !name.empty()) {
         TRY(design_vm_disk(env, design, name, {"", firmware::volume_mib}, design.firmware.is_new));
+        design.disks.back().option = "--firmware-volume";
         const NamedDisk disk = TRY(find_disk(design.storage.topology, name));
         TRY(check_holds_firmware(*disk.lun));
         site::set_firmware_volume(domain, *disk.lun, *disk.volume);
@@ -225,11 +176,9 @@ Status design_vm_domain(Environment& env, VmDesign& design, const AddVmRequest& 
         }
         // The clone of a volume keeps its format; that of an image file is raw guest data.
         const auto originals = site::domain_disks(topology, file.domain);
-        if (first.on_datastore) {
-            site::attach_image(domain, *disk.lun, disk.file);
-        } else if (new_contents || add.like.empty() ||
-                   (!originals.empty() && !originals.front().file.empty())) {
-            site::attach_volume(domain, *disk.lun, *disk.volume);
+        if (new_contents || add.like.empty() || holds_image_files(disk.lun) ||
+            (!originals.empty() && holds_image_files(originals.front().lun))) {
+            site::attach_disk(domain, *disk.lun, *disk.volume, disk.file);
         }
     }
     if (domain.ensure("name").text.empty()) {
@@ -260,11 +209,10 @@ Result<site::Vm> topology_entry_for(const VmDesign& design, const AddVmRequest& 
         entry.luns.front() = design.disks.front().name; // no longer the LUN's only volume
         entry.luns.push_back(disk.name);
     }
-    std::set<std::string> datastores;
     for (const std::string& name : std::exchange(entry.luns, {})) {
-        const site::Lun* datastore = datastore_of(topology, name);
-        if (datastore == nullptr || datastores.insert(datastore->name).second) {
-            entry.luns.push_back(topology_entry_of(topology, name));
+        if (const std::string listed = topology_entry_of(topology, name);
+            std::ranges::count(entry.luns, listed) == 0) {
+            entry.luns.push_back(listed);
         }
     }
     site::Vm vm = TRY(site::new_vm(topology, entry, design.guest.domain));
@@ -309,17 +257,23 @@ Result<std::string> lun_for_new_volumes(const site::Topology& topology, const st
     return best;
 }
 
+Result<std::string> lun_for_new_disks(const site::Topology& topology, const std::string& home,
+                                      const std::string& preferred) {
+    return holds_image_files(topology.lun(preferred))
+               ? preferred
+               : lun_for_new_volumes(topology, home, preferred);
+}
+
 std::string add_named_disk(site::Xml& domain, const site::Xml& live, const site::Topology& topology,
                            const NamedDisk& disk) {
     std::string device = site::add_disk(domain, live, topology, *disk.lun, *disk.volume);
-    if (!disk.file.empty()) {
-        site::set_image_source(*site::disk_called(domain, device), *disk.lun, disk.file);
-    }
+    site::set_disk_source(*site::disk_called(domain, device), *disk.lun, *disk.volume, disk.file);
     return device;
 }
 
-std::string additional_volume_name(const std::string& lun, const std::string& vm, int number) {
-    return fmt::format("{}/{}-{}", lun, vm, number);
+std::string additional_disk_name(const site::Topology& topology, const std::string& lun,
+                                 const std::string& vm, int number) {
+    return driver_of(topology, lun).disk_name(lun, fmt::format("{}-{}", vm, number));
 }
 
 Result<std::int64_t> parse_disk_mib(const std::string& text) {
@@ -348,6 +302,7 @@ Result<VmDesign> design_vm(Environment& env, const site::Topology& topology,
         return fail(ErrorKind::conflict, fmt::format("VM {} already exists", add.vm.name));
     }
     VmDesign design;
+    design.is_copy = !add.like.empty();
     design.guest.vm.config = env.path(fmt::format("/etc/twinsite/vm/{}.xml", add.vm.name));
     TRY(design_vm_disks(env, design, topology, add));
     for (const std::string& file : add.cdroms) {

@@ -1,29 +1,20 @@
 // Everything that `vm add` works out and checks before it changes anything.
 #pragma once
 
-#include "lib/operations/provision/image.hpp"
 #include "lib/operations/provision/stages.hpp"
 #include "lib/operations/provision/vm_firmware.hpp"
 #include "lib/operations/provision/vm_media.hpp"
+#include "lib/operations/storage/driver.hpp"
 
 #include <twinsite/operations/domains.hpp>
 
 namespace twinsite::operations {
 
-struct DesignedDisk {
-    enum class Volume { existing, to_create, from_interrupted_run };
-
-    std::string name; ///< LUN, LUN/VOLUME or DATASTORE/FILE
-    Volume volume = Volume::existing;
-    std::optional<SourceImage> image{};
-    bool on_datastore = false;
-    std::int64_t file_bytes = 0; ///< the capacity of a new image file
-};
-
 struct VmDesign {
     std::vector<DesignedDisk> disks; ///< the first one, and the additional new ones
     Edit add_volumes = unchanged;
     EditedTopology storage; ///< with those volumes, but without the VM
+    bool is_copy = false;   ///< a step of the clone command writes the disks
     std::vector<IsoImage> isos;
     FirmwareDesign firmware; ///< its volume is the last of the disks
     site::VmDomain guest;
@@ -40,19 +31,17 @@ Status check_designed_vm(Environment& env, const VmDesign& design);
 /// PREFERRED, otherwise the first LUN of the site HOME that can take another volume.
 Result<std::string> lun_for_new_volumes(const site::Topology& topology, const std::string& home,
                                         const std::string& preferred);
+/// The same, or PREFERRED if it holds image files.
+Result<std::string> lun_for_new_disks(const site::Topology& topology, const std::string& home,
+                                      const std::string& preferred);
 /// Returns the name of the new device.
 std::string add_named_disk(site::Xml& domain, const site::Xml& live, const site::Topology& topology,
                            const NamedDisk& disk);
 /// "red/web-2".
-std::string additional_volume_name(const std::string& lun, const std::string& vm, int number);
+std::string additional_disk_name(const site::Topology& topology, const std::string& lun,
+                                 const std::string& vm, int number);
 /// Of a size such as "40G".
 Result<std::int64_t> parse_disk_mib(const std::string& text);
-
-Status check_no_partial_image(Environment& env, const site::Topology& topology,
-                              const std::string& volume);
-/// A deployment would reattach the disks that `volume remove` has kept, with their data. OPTION
-/// is the one that takes an existing volume.
-Status check_no_leftover_disks(Environment& env, const NamedDisk& disk, std::string_view option);
 
 /// The domain that virt-install proposes, with a machine type and a CPU that every compute host
 /// provides. Its disk is a placeholder. Changes nothing on the hosts.

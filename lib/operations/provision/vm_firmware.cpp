@@ -104,7 +104,7 @@ Status initialize_firmware_volume(Environment& env, const site::Topology& topolo
 } // namespace
 
 Status check_holds_firmware(const site::Lun& lun) {
-    return lun.datastore
+    return holds_image_files(&lun)
                ? bad_request(lun.name + " is a datastore, which cannot hold a firmware volume")
                : Status();
 }

@@ -2,7 +2,7 @@
 
 #include "lib/operations/grants/resources.hpp"
 #include "lib/operations/guest/commands.hpp"
-#include "lib/operations/multipath/volumes.hpp"
+#include "lib/operations/storage/driver.hpp"
 
 #include <twinsite/grant/domain.hpp>
 #include <twinsite/site/hardware_edit.hpp>
@@ -70,9 +70,8 @@ Result<deploy::Program> source_command(site::Xml live, const site::HardwareChang
 Result<std::string> with_disk_grant(Environment& env, Session& host, grant::Client& grants,
                                     const site::Topology& topology, const site::Xml& live,
                                     const std::string& place, const std::string& disk) {
-    if (const auto volume = find_disk(topology, place); volume && volume->lun->multipath()) {
-        TRY(attach_multipath_volume(host, live, *volume));
-        return disk;
+    if (const auto volume = find_disk(topology, place)) {
+        TRY(driver_of(volume->lun).log_in(host, live, *volume));
     }
     const grant::Targets targets = grant_targets_in(topology);
     const Deadline deadline = env.deadline(hotplug_grant_timeout);
@@ -206,7 +205,7 @@ Result<std::vector<PendingHardware>> hotplug(Environment& env, Session& host, gr
         live = TRY(done && change.to.empty() ? domain_after_unplug(env, host, goal.domain, change)
                                              : live_domain(host, goal.domain));
     }
-    release_multipath_volumes(env, host, topology, live, attached);
+    release_disks(env, host, topology, live, attached);
     if (goal.requested.contains({"memory", ""})) {
         TRY(adjust_balloon(host, live, site::domain_size(goal.domain).memory_mib));
     }

@@ -1,6 +1,6 @@
 #include "lib/operations/provision/vm_media.hpp"
 
-#include "lib/operations/disks/datastore_images.hpp"
+#include "lib/operations/storage/driver.hpp"
 
 #include <twinsite/base/text.hpp>
 #include <twinsite/operations/disks/guests.hpp>
@@ -143,7 +143,7 @@ Result<IsoImage> inspect_iso(Environment& env, const std::string& file) {
 void use_in_place(IsoImage& image, const site::Topology& topology,
                   const std::vector<std::string>& disks) {
     for (const std::string& disk : disks) {
-        const site::Lun* lun = datastore_of(topology, disk);
+        const site::Lun* lun = lun_of(topology, disk);
         if (lun == nullptr) {
             continue;
         }

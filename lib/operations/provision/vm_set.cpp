@@ -1,7 +1,7 @@
 // `vm set`: reserve, write the domain XML on all nodes, change the running guest, release. In this
 // order, a failover at any moment starts a VM that has everything its guest may have used.
-#include "lib/operations/disks/datastore_images.hpp"
 #include "lib/operations/provision/vm_change.hpp"
+#include "lib/operations/storage/driver.hpp"
 
 #include <twinsite/base/file.hpp>
 #include <twinsite/base/text.hpp>
@@ -251,9 +251,7 @@ Step hotplug_step(Environment& env, const SetVmRequest& request, const SharedVmC
 Status write_changed_domain(Environment& env, const VmChange& change, const std::string& text) {
     for (const std::string& name : change.new_volumes) { // the VM could not start without them
         const NamedDisk disk = TRY(find_disk(change.storage, name));
-        if (!disk.lun->converged()) {
-            TRY(probe_volume(env, disk, change.vm.name, true).map([](std::int64_t) {}));
-        }
+        TRY(driver_of(disk.lun).check_exported(env, disk, change.vm.name, true));
     }
     if (TRY(read_file(change.vm.config)) != change.file.text) {
         return fail(ErrorKind::conflict, change.vm.config + " was edited in the meantime");
@@ -312,7 +310,7 @@ Result<Plan> plan(Environment& env, const SetVmRequest& request) {
     TRY(admit_domain(env, target.topology, *change));
 
     Plan result = TRY(plan_iso_copies(env, topology, change->isos));
-    result.append(change->image_files);
+    result.append(change->disk_steps);
     result.append(TRY(plan_reservation(env, *change, reserve, target)));
     if (!change->attached.empty()) {
         result.append(plan_chap_secrets(env, target.topology, {{change->vm, change->goal.domain}}));

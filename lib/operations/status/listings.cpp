@@ -5,6 +5,7 @@
 #include <twinsite/operations/listings.hpp>
 #include <twinsite/site/domain.hpp>
 #include <twinsite/site/paths.hpp>
+#include <twinsite/site/storage.hpp>
 
 #include <algorithm>
 #include <nlohmann/json.hpp>
@@ -126,7 +127,9 @@ Json listed_volume(const site::Topology& topology, const site::Lun& lun,
     }
     const bool external =
         !clients.empty() || std::ranges::count(lun.target.external_volumes, volume.name) > 0;
-    const char* role = lun.datastore ? "datastore" : external ? "external" : "data";
+    const char* role = site::capabilities_of(lun).image_files ? "datastore"
+                       : external                             ? "external"
+                                                              : "data";
     return {{"name", site::volume_name(lun, volume)},
             {"lun", lun.name},
             {"number", volume.number},
@@ -179,15 +182,16 @@ Json listed_json(const site::SiteMap& map, const site::LunEntry& lun) {
     for (const site::CopyEntry& copy : lun.copies) {
         copies.push_back({{"node", copy.node}, {"state", site::to_string(copy.state)}});
     }
+    const std::string_view kind = site::capabilities_of(*lun.lun).kind;
     const bool faulty = !lun.fault.empty() && !lun.fault.ends_with("Monitoring");
     return {{"name", lun.lun->name},
             {"state", listed_lun_state(map, lun)},
             {"node", lun.served_on},
             {"home", lun.lun->home},
             {"address", lun.lun->address.ip},
-            {"converged", lun.lun->converged()},
-            {"multipath", lun.lun->multipath()},
-            {"datastore", lun.lun->datastore},
+            {"converged", kind == "converged"},
+            {"multipath", kind == "multipath"},
+            {"datastore", kind == "datastore"},
             {"addresses", lun.lun->service_ips()},
             {"volumes", lun.lun->volumes.size()},
             {"size_mib", if_stated(stated ? size_mib : 0)},

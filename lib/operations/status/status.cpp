@@ -13,6 +13,7 @@
 #include <twinsite/site/ids.hpp>
 #include <twinsite/site/reboot_stay.hpp>
 #include <twinsite/site/self_fencing.hpp>
+#include <twinsite/site/storage.hpp>
 
 #include <fmt/format.h>
 
@@ -74,7 +75,7 @@ Json map_luns_json(const site::SiteMap& map) {
         if (const std::string& node = lun.lun->mirror.tiebreaker; !node.empty()) {
             luns.back()["tiebreaker"] = {{"node", node}, {"running", !lun.tiebreaker_missing}};
         }
-        if (lun.lun->multipath()) {
+        if (site::capabilities_of(*lun.lun).several_paths) {
             luns.back()["paths"] = map_paths_json(lun);
         }
         if (lun.datastore_percent) {

@@ -1,8 +1,8 @@
 // `vm import`: convert into local files, which changes nothing in the cluster, and then run the
 // steps of `vm add` with those files as images.
 #include "lib/operations/core/records.hpp"
-#include "lib/operations/disks/datastore_images.hpp"
 #include "lib/operations/provision/stages.hpp"
+#include "lib/operations/storage/driver.hpp"
 #include "lib/operations/vmware/source.hpp"
 
 #include <twinsite/base/file.hpp>

@@ -1,6 +1,6 @@
-#include "lib/operations/multipath/volumes.hpp"
 #include "lib/operations/provision/image.hpp"
 #include "lib/operations/provision/vm_hotplug.hpp"
+#include "lib/operations/storage/multipath.hpp"
 #include "tests/unit/grant/fake_service.hpp"
 #include "tests/unit/operations/fake_storage.hpp"
 

@@ -1,5 +1,5 @@
 // What datastores need of the hosts, and the file system of a new one.
-#include "lib/operations/provision/host_setup.hpp"
+#include "lib/operations/storage/host_setup.hpp"
 
 #include <twinsite/base/text.hpp>
 #include <twinsite/base/tool_commands.hpp>

@@ -1,5 +1,5 @@
 // Checks the nodes for multipath LUNs, and sets up open-iscsi and multipathd on the VM hosts.
-#include "lib/operations/provision/host_setup.hpp"
+#include "lib/operations/storage/host_setup.hpp"
 
 #include <twinsite/base/text.hpp>
 #include <twinsite/deploy/multipath_files.hpp>

@@ -1,4 +1,5 @@
-#include "lib/operations/disks/datastore_images.hpp"
+
+#include "lib/operations/storage/images.hpp"
 
 #include "lib/operations/guest/commands.hpp"
 
@@ -83,26 +84,6 @@ Status build_new_image(Environment& env, const NamedDisk& image, std::int64_t by
 }
 
 } // namespace
-
-std::string name_of(const NamedDisk& disk) {
-    return site::disk_name(*disk.lun, *disk.volume, disk.file);
-}
-
-const site::Lun* datastore_of(const site::Topology& topology, const std::string& name) {
-    const site::Lun* lun = topology.lun(name.substr(0, name.find('/')));
-    return lun != nullptr && lun->is_datastore() ? lun : nullptr;
-}
-
-std::string topology_entry_of(const site::Topology& topology, const std::string& name) {
-    const site::Lun* lun = datastore_of(topology, name);
-    return lun == nullptr ? name : lun->name;
-}
-
-std::string with_default_image(const site::Topology& topology, const std::string& name,
-                               const std::string& stem) {
-    const site::Lun* lun = topology.lun(name);
-    return lun != nullptr && lun->is_datastore() ? fmt::format("{}/{}.qcow2", name, stem) : name;
-}
 
 Status check_datastore_room(Environment& env, const NamedDisk& disk, std::int64_t bytes) {
     const std::int64_t usable = TRY(usable_datastore_bytes(env, *disk.lun));
@@ -217,6 +198,11 @@ Result<Plan> plan_image_growth(Environment& env, const site::Topology& topology,
                       return env.remote.run_ok(node, {argv, {}, datastore_timeout})
                           .map([](const std::string&) {});
                   }}}};
+}
+
+Status delete_image(Environment& env, const NamedDisk& image) {
+    TRY(usable_datastore_bytes(env, *image.lun).map([](std::int64_t) {}));
+    return change_datastore(env, {"rm", "-f", "--", path_of_image(image)});
 }
 
 Status grow_file_system(Environment& env, const NamedDisk& datastore) {

@@ -1,7 +1,7 @@
-#include "lib/operations/disks/file_writes.hpp"
+#include "lib/operations/storage/file_writes.hpp"
 
-#include "lib/operations/disks/datastore_images.hpp"
 #include "lib/operations/disks/image_exports.hpp"
+#include "lib/operations/storage/images.hpp"
 
 #include <twinsite/operations/disks/space.hpp>
 #include <twinsite/site/datastore.hpp>

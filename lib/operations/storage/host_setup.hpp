@@ -1,4 +1,5 @@
-// What optional features need of the hosts. A deployment plans each once all nodes have reported.
+// What the kinds of storage need of the hosts. A deployment plans each once all nodes have
+// reported.
 #pragma once
 
 #include <twinsite/operations/machines.hpp>
@@ -14,6 +15,9 @@ struct HostSetup {
         steps.insert(steps.end(), other.steps.begin(), other.steps.end());
     }
 };
+
+/// For all kinds of storage in the topology.
+Result<HostSetup> plan_storage_hosts(Machines& machines);
 
 Result<HostSetup> plan_datastore_hosts(Machines& machines);
 Result<HostSetup> plan_multipath_hosts(Machines& machines);

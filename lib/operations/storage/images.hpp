@@ -1,20 +1,11 @@
 // The image files of a datastore, through the mount of the host that runs the command.
 #pragma once
 
-#include <twinsite/operations/names.hpp>
+#include "lib/operations/storage/driver.hpp"
+
 #include <twinsite/operations/plan.hpp>
 
 namespace twinsite::operations {
-
-/// "red/data" or "store/web.qcow2".
-std::string name_of(const NamedDisk& disk);
-/// The datastore that is, or holds, the disk called NAME; null for any other name.
-const site::Lun* datastore_of(const site::Topology& topology, const std::string& name);
-/// What a VM lists in its "luns" to use the disk called NAME.
-std::string topology_entry_of(const site::Topology& topology, const std::string& name);
-/// NAME, or "NAME/STEM.qcow2" if that is a datastore.
-std::string with_default_image(const site::Topology& topology, const std::string& name,
-                               const std::string& stem);
 
 /// Error conflict: the datastore of DISK is not mounted, or it or a pool below it lacks BYTES.
 Status check_datastore_room(Environment& env, const NamedDisk& disk, std::int64_t bytes);
@@ -36,7 +27,11 @@ Result<Plan> plan_new_image(Environment& env, const NamedDisk& image, std::int64
                             const std::function<Status(const NamedDisk&)>& fill = {});
 Result<Plan> plan_image_growth(Environment& env, const site::Topology& topology,
                                const NamedDisk& image, std::int64_t bytes);
+/// Succeeds if the file does not exist.
+Status delete_image(Environment& env, const NamedDisk& image);
 /// After the mirror of DATASTORE has grown.
 Status grow_file_system(Environment& env, const NamedDisk& datastore);
+
+const DiskDriver& datastore_driver();
 
 } // namespace twinsite::operations

@@ -1,9 +1,9 @@
-#include "lib/operations/multipath/volumes.hpp"
+
+#include "lib/operations/storage/multipath.hpp"
 
 #include <twinsite/base/text.hpp>
 #include <twinsite/block/switch_name.hpp>
 #include <twinsite/operations/live.hpp>
-#include <twinsite/site/disk_move.hpp>
 #include <twinsite/site/ids.hpp>
 
 #include <fmt/format.h>
@@ -39,73 +39,63 @@ Status await_presented_size(Environment& env, const std::string& node, const Nam
                  : fail(table.error());
 }
 
-bool has_disk_on_volume(const site::Topology& topology, const site::Xml& domain,
-                        const std::string& place) {
-    return std::ranges::count(site::domain_disks(topology, domain), place,
-                              &site::DomainDisk::place) > 0;
-}
+class MultipathDriver final : public DiskDriver {
+public:
+    Status announce_size(Environment& env, const site::Topology& topology, const NamedDisk& disk,
+                         std::int64_t bytes) const override {
+        TRY(resize_multipath_volume(env, topology, disk, bytes));
+        return DiskDriver::announce_size(env, topology, disk, bytes);
+    }
+
+    [[nodiscard]] std::string location(const NamedDisk& disk) const override {
+        return fmt::format("iscsi://ACTIVE-PORTAL/{}/{}", disk.lun->target.iqn,
+                           disk.volume->number);
+    }
+
+    /// QEMU's initiator knows no ALUA, so it must log in to the node that serves the LUN.
+    Result<std::vector<std::string>> addresses(Environment& env,
+                                               const site::Lun& lun) const override {
+        const Live live = TRY(read_cluster(env));
+        const std::string node = TRY(promoted_on(live.state, lun));
+        std::vector<std::string> all;
+        for (const site::Portal& portal : lun.portals()) {
+            if (portal.node == node) {
+                all.push_back(portal.ip);
+            }
+        }
+        return all;
+    }
+
+    /// Acquires the grant, and waits for the device. An unused one is released eventually.
+    Status log_in(Session& host, const site::Xml& domain, const NamedDisk& disk) const override {
+        const bool external =
+            std::ranges::count(disk.lun->target.external_volumes, disk.volume->name) > 0;
+        return host.execute({multipath_helper, "acquire", domain.child("name")->text,
+                             site::multipath_device(*disk.lun, *disk.volume),
+                             external ? "shared" : "exclusive"});
+    }
+
+    Status log_out(Session& host, const site::Xml& domain, const NamedDisk& disk) const override {
+        return host.execute({multipath_helper, "release", domain.child("name")->text,
+                             site::multipath_device(*disk.lun, *disk.volume)});
+    }
+
+    /// The host has the grant.
+    Result<std::string> grant_to(Environment& /*env*/, const site::Xml& /*domain*/,
+                                 const NamedDisk& /*disk*/) const override {
+        return "";
+    }
+};
 
 } // namespace
 
-std::string iscsi_portal(const std::string& ip) {
-    return ip.find(':') == std::string::npos ? ip + ":3260" : fmt::format("[{}]:3260", ip);
-}
-
-bool writes_bypass_host_cache(const site::Xml& disk) {
-    const site::Xml* driver = disk.child("driver");
-    return driver != nullptr &&
-           (driver->get("cache") == "none" || driver->get("cache") == "directsync");
-}
-
-Status check_movable_to(Session& host, const site::Xml& domain, const std::string& device,
-                        const site::Lun& lun) {
-    if (!lun.multipath()) {
-        return {};
-    }
-    site::Xml live = TRY(live_domain(host, domain));
-    const site::Xml* disk = site::disk_called(live, device);
-    return disk != nullptr && writes_bypass_host_cache(*disk)
-               ? Status()
-               : fail(ErrorKind::conflict,
-                      fmt::format("{} needs cache='none' on the multipath LUN {}; run \"twinsite "
-                                  "vm fix\" and restart the VM first",
-                                  device, lun.name));
-}
-
-Status attach_multipath_volume(Session& host, const site::Xml& domain, const NamedDisk& disk) {
-    if (!disk.lun->multipath()) {
-        return {};
-    }
-    const bool external =
-        std::ranges::count(disk.lun->target.external_volumes, disk.volume->name) > 0;
-    return host.execute({multipath_helper, "acquire", domain.child("name")->text,
-                         site::multipath_device(*disk.lun, *disk.volume),
-                         external ? "shared" : "exclusive"});
-}
-
-void release_multipath_volumes(Environment& env, Session& host, const site::Topology& topology,
-                               const site::Xml& domain,
-                               const std::vector<site::DomainDisk>& disks) {
-    for (const site::DomainDisk& each : disks) {
-        const auto disk = find_disk(topology, each.place);
-        if (!disk || !disk->lun->multipath() || has_disk_on_volume(topology, domain, each.place)) {
-            continue;
-        }
-        const Status released =
-            host.execute({multipath_helper, "release", domain.child("name")->text,
-                          site::multipath_device(*disk->lun, *disk->volume)});
-        if (!released) {
-            env.reporter.warning(fmt::format("warning: cannot log out of {} yet: {}", each.place,
-                                             released.error().message));
-        }
-    }
+const DiskDriver& multipath_driver() {
+    static const MultipathDriver driver;
+    return driver;
 }
 
 Status resize_multipath_volume(Environment& env, const site::Topology& topology,
                                const NamedDisk& disk, std::int64_t bytes) {
-    if (!disk.lun->multipath()) {
-        return {};
-    }
     Live live = TRY(read_cluster(env));
     if (const auto* portals = live.state.resource(site::portals_id(disk.lun->name))) {
         for (const auto& instance : portals->running) {
@@ -122,7 +112,8 @@ Status resize_multipath_volume(Environment& env, const site::Topology& topology,
         const site::Xml stored = TRY(read_domain(vm));
         const site::Xml domain = TRY(live_domain(host, stored));
         // Also for a slice: multipathd rejects a path whose size differs from the device's.
-        if (has_disk_on_volume(topology, domain, site::volume_name(*disk.lun, *disk.volume))) {
+        if (std::ranges::count(site::domain_disks(topology, domain), disk.volume,
+                               &site::DomainDisk::volume) > 0) {
             env.reporter.activity(host.name(), "resize the multipath device");
             TRY(host.execute({multipath_helper, "resize",
                               site::multipath_device(*disk.lun, *disk.volume),
