@@ -6,7 +6,7 @@ twinsite_library(
           grants.cpp handover.cpp host_disks.cpp identification.cpp judge.cpp keeper.cpp migrate.cpp migration_attempts.cpp
           migration_file.cpp newest_data.cpp own_attributes.cpp planned_migration.cpp precedence.cpp
           resource_identity.cpp restart_policy.cpp saving.cpp settings.cpp start.cpp stop.cpp
-          stop_ladder.cpp storage_watch.cpp vm_agent.cpp
+          stop_ladder.cpp storage/datastore.cpp storage/multipath.cpp storage_watch.cpp vm_agent.cpp
   LINK twinsite_vm_description twinsite_datastore twinsite_grant twinsite_hypervisor twinsite_log twinsite_multipath
        twinsite_process twinsite_scheduler twinsite_xml)
 twinsite_program(vm_agent_proper OUTPUT vm-agent DESTINATION ${CMAKE_INSTALL_LIBEXECDIR}/twinsite SOURCES main.cpp

@@ -28,7 +28,8 @@ namespace twinsite::vm {
 hosts_with_failing_disks(const Context& context, const Definition& definition,
                          const Deadline& deadline);
 
-[[nodiscard]] bool uses_datastore(const Definition& definition);
+/// Whether the server of a disk withdraws the locks of a host that it cannot reach.
+[[nodiscard]] bool has_expiring_locks(const Context& context, const Definition& definition);
 
 /// Replaces what an earlier instance has left. Every error is a conflict, so that Pacemaker tries
 /// another node.
@@ -50,6 +51,13 @@ attached_volumes(const Context& context, const DomainIdentity& identity, const D
 [[nodiscard]] bool has_outstanding_writes(const Context& context, const DomainIdentity& identity,
                                           const Definition* definition);
 
+struct StoppingGuest {
+    std::set<std::string> names{}; ///< under which it may have run
+    std::string running_name{};
+    std::optional<std::vector<std::string>> paths{}; ///< of its host disks; nullopt: unknown
+    bool ran_here = false;
+};
+
 /// Ensures during a stop that no write of the guest lands afterwards.
 class DiskRelease {
 public:
@@ -66,13 +74,8 @@ public:
     [[nodiscard]] Status finish(bool cleanly);
 
 private:
-    [[nodiscard]] Status cancel_datastore_writes() const;
-
     const Context& context_;
-    std::set<std::string> names_;
-    std::string running_name_;
-    std::optional<std::vector<std::string>> paths_; ///< nullopt: unknown
-    bool ran_here_ = false;
+    StoppingGuest guest_;
     bool unblocked_ = false;
 };
 

@@ -161,7 +161,8 @@ Status launch_when_free(const Context& context, const Definition& definition) {
     const Deadline deadline =
         waiting_limit(context).within(context.clock, context.settings.storage_wait);
     // On a datastore, every failover may have to wait for the failed host's locks to expire.
-    const Milliseconds interval = uses_datastore(definition) ? poll_interval : launch_interval;
+    const Milliseconds interval =
+        has_expiring_locks(context, definition) ? poll_interval : launch_interval;
     poll_until(context.clock, deadline, interval, [&] {
         up = launch(context, definition);
         const bool again = !up && hypervisor::may_pass(up.error());

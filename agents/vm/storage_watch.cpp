@@ -175,7 +175,8 @@ Status watch_host_disks(const Context& context, const Definition& definition,
 /// attempt rules out an error that was still on its way.
 bool has_lost_its_locks(const Context& context, const Definition& definition,
                         const Deadline& deadline) {
-    if (!uses_datastore(definition) || !context.hypervisor.resume(definition.identity, deadline)) {
+    if (!has_expiring_locks(context, definition) ||
+        !context.hypervisor.resume(definition.identity, deadline)) {
         return false;
     }
     context.clock.pause(time_to_fail_again);

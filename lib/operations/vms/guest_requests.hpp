@@ -46,7 +46,7 @@ private:
     using Selection = std::function<bool(const Guest&)>;
 
     [[nodiscard]] Milliseconds elapsed() const;
-    /// Runs WORDS for each selected guest, on all hosts in parallel. Returns the outputs by VM,
+    /// Runs REQUEST for each selected guest, on all hosts in parallel. Returns the outputs by VM,
     /// without the guests whose turn did not come within guest_request_timeout.
     std::map<std::string, Result<std::string>> send(const Selection& selected,
                                                     const Request& request, Milliseconds timeout);

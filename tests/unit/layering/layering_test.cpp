@@ -7,6 +7,7 @@
 #include <algorithm>
 #include <filesystem>
 #include <map>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -286,6 +287,52 @@ TEST(Layering, each_tool_has_one_adapter) {
     EXPECT_EQ(occurrences({"cli", "lib/operations", "lib/deploy", "lib/backup", "lib/site/change"},
                           {"{\"cibadmin\", ", "{\"drbdadm\", ", "BatchMode"}),
               std::vector<std::string>{"lib/deploy/session.cpp: BatchMode"});
+}
+
+/// The files in FOUND, from occurrences(), that are not below one of ALLOWED.
+std::set<std::string> files_outside(const std::vector<std::string>& found, const Names& allowed) {
+    std::set<std::string> files;
+    for (const std::string& each : found) {
+        if (std::ranges::none_of(allowed, [&](auto prefix) { return each.starts_with(prefix); })) {
+            files.insert(each.substr(0, each.find(':')));
+        }
+    }
+    return files;
+}
+
+TEST(Layering, only_drivers_and_parsers_test_the_kind_of_storage) {
+    const auto found =
+        occurrences({"agents", "arbiter", "fencing", "lib", "twinsited"},
+                    {"converged()", "multipath()", "is_datastore()", "has_target()",
+                     "Lun::multipath", "Lun::has_target", "Lun::is_datastore", ".datastore)",
+                     ".datastore &&", "->datastore)", "multipath_volume(context"});
+    EXPECT_EQ(files_outside(found, {"lib/site/storage/", "lib/operations/storage/",
+                                    "agents/vm/storage/", "lib/config/", "lib/site/importing/"}),
+              std::set<std::string>{"lib/site/change/addition.cpp"}); // chooses that of a new LUN
+    EXPECT_EQ(
+        files_outside(occurrences({"lib/operations"}, {"disk.file.empty()", "to.file.empty()",
+                                                       "to_.file.empty()", "image.file.empty()"}),
+                      {"lib/operations/storage/", "lib/operations/vmware/"}), // a guest's VMDK
+        std::set<std::string>());
+}
+
+TEST(Layering, lib_domain_reads_and_edits_the_sources_of_disks) {
+    const auto found = occurrences(
+        {"agents", "cli", "lib", "twinsited"},
+        {"child(\"source\")", "ensure(\"source\")", ", \"source\")", "\"backingStore\""});
+    EXPECT_EQ(files_outside(found, {"lib/domain/"}),
+              (std::set<std::string>{"lib/site/change/domain_identity.cpp",  // character devices
+                                     "lib/site/change/hardware_devices.cpp", // NICs
+                                     "lib/site/check/domain_failover.cpp",   // consoles
+                                     "lib/site/model/xen_domain.cpp",        // NICs
+                                     "lib/vmware/domain.cpp"}));             // virt-v2v's input
+}
+
+TEST(Layering, operations_build_virsh_commands_in_two_files) {
+    EXPECT_EQ(
+        files_outside(occurrences({"lib/operations"}, {"\"virsh\"", "(virsh(", " virsh("}), {}),
+        (std::set<std::string>{"lib/operations/guest/commands.cpp",
+                               "lib/operations/provision/libvirt_hosts.cpp"}));
 }
 
 /// Everything else goes through base/json_input.hpp.
