@@ -1,7 +1,7 @@
 twinsite_library(mirror_agent SOURCES arbitration.cpp attributes.cpp caretaker.cpp cleanup.cpp
                                       description.cpp failback_delay.cpp failover_window.cpp fence_review.cpp files.cpp inspection.cpp
                                       link_history.cpp link_watcher.cpp mirror_agent.cpp
-                                      promotion_ban.cpp settings.cpp split_watch.cpp verify_plan.cpp
+                                      pool_space.cpp promotion_ban.cpp settings.cpp split_watch.cpp verify_plan.cpp
                  LINK twinsite_arbiter twinsite_mirror twinsite_ocf twinsite_log twinsite_quorum)
 twinsite_program(agent_mirror OUTPUT mirror DESTINATION ${TWINSITE_AGENT_DIR} SOURCES main.cpp
                  LINK twinsite_mirror_agent)

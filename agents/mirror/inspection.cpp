@@ -1,6 +1,7 @@
 // The part of a monitor that looks at what is around the mirror: its verify runs, the pool below
 // its disk, its link, and how far an asynchronous peer is behind.
 #include "agents/mirror/caretaker.hpp"
+#include "agents/mirror/pool_space.hpp"
 
 #include <twinsite/base/file.hpp>
 #include <twinsite/base/text.hpp>
@@ -131,6 +132,7 @@ std::string LocalCaretaker::pool_warning(const Options& options, const Observati
         if (*pool) {
             const block::PoolFill& fill = **pool;
             fullest = std::max({fullest.value_or(0), fill.data_percent, fill.metadata_percent});
+            make_pool_space(disk, fill, folders_.run, runner_, clock_);
             const std::string warning = judge(disk, fill);
             first = first.empty() ? warning : first;
         }

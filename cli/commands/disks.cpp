@@ -3,6 +3,7 @@
 
 #include <twinsite/backup/blocks.hpp>
 #include <twinsite/operations/backups.hpp>
+#include <twinsite/operations/disks/space.hpp>
 #include <twinsite/operations/move_disk.hpp>
 
 #include <fmt/format.h>
@@ -208,6 +209,12 @@ void add_disk_commands(Command& root) {
     root.command("session", "").action = [](Context&) -> Result<Exit> {
         deploy::serve(TWINSITE_VERSION, backup::answer);
         return Exit::fine;
+    };
+    Command& release = root.command("release-pool-space", "");
+    auto& disk = release.values<std::string>();
+    release.options = {{"DISK", &disk, "A logical volume in the thin pool", true}};
+    release.action = [&disk](Context& context) {
+        return operations::release_pool_space(context.env, disk).map([] { return Exit::fine; });
     };
     add_move_helper(root.command("end-disk-move", ""), operations::finish_disk_move);
     add_move_helper(root.command("stand-by-disk-move", ""), operations::stand_by_disk_move);

@@ -179,6 +179,8 @@ void add_init_command(Command& root) {
            "A network for Corosync; default: that of the host names, then the storage network");
     option("--pool", "HOST=VG[/THIN]", request.pools,
            "Volume group or thin pool for the disks; default: the one with the most free space");
+    init.options.push_back({"--thick", &request.thick,
+                            "Create thick volumes instead of a thin pool in the volume group"});
     init.validate = [&request](const Context& context) {
         std::error_code ignored; // the operation refuses an existing file
         const bool prompts = ::isatty(STDIN_FILENO) == 1 &&

@@ -1,5 +1,6 @@
 #include <twinsite/backup/snapshot.hpp>
 #include <twinsite/base/format_version.hpp>
+#include <twinsite/base/snapshot_conventions.hpp>
 #include <twinsite/base/text.hpp>
 
 #include <fmt/format.h>
@@ -13,7 +14,8 @@ namespace twinsite::backup {
 namespace {
 
 /// A pool that runs full takes the copy out of its mirror.
-constexpr std::int64_t fullest_pool = 80;
+constexpr std::int64_t fullest_pool = snapshot_conventions::pool_limit_percent;
+constexpr std::int64_t fullest_pool_while_reading = 90;
 /// Of its origin, the room that a snapshot outside of a thin pool gets for changes.
 constexpr std::int64_t room_percent = 20;
 constexpr const char* finished_tag = "twinsite.finished";
@@ -165,6 +167,27 @@ std::vector<Snapshot> snapshots_in(const std::string& node, const deploy::Lvm& l
             all.push_back(std::move(found));
         }
     }
+    return all;
+}
+
+std::vector<Snapshot> snapshots_to_drop(const std::string& node, const deploy::Lvm& lvm,
+                                        const std::string& disk) {
+    const LogicalVolume* volume = lvm.find(disk);
+    const LogicalVolume* pool = volume == nullptr ? nullptr : lvm.find(volume->pool);
+    if (pool == nullptr) {
+        return {};
+    }
+    const auto full =
+        static_cast<std::int64_t>(std::max(pool->data_percent, pool->metadata_percent));
+    auto all = snapshots_in(node, lvm);
+    std::erase_if(all, [&](const Snapshot& each) {
+        return each.state == Snapshot::State::unsupported ||
+               !each.name.starts_with(snapshot_conventions::internal_prefix) ||
+               lvm.find(each.path)->pool != volume->pool ||
+               full < (each.is_base() ? fullest_pool : fullest_pool_while_reading);
+    });
+    std::ranges::stable_sort(
+        all, {}, [](const Snapshot& each) { return std::pair(!each.is_base(), each.time); });
     return all;
 }
 

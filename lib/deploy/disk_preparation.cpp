@@ -81,6 +81,9 @@ DiskPreparation prepare_disk(const site::Topology& topology, const DiskSurvey& s
         plan.action =
             purpose == DiskPurpose::replacement ? Preparation::clear_start : Preparation::zero;
     }
+    if (disk.missing && thin_pool != nullptr && purpose != DiskPurpose::replacement) {
+        plan.committed_bytes = backing_bytes(volume);
+    }
     if (plan.has_metadata && plan.action == Preparation::check_start) {
         plan.action = Preparation::none;
     }

@@ -52,6 +52,10 @@ using Words = std::vector<std::string>;
 Words list_command();
 std::vector<Snapshot> snapshots_in(const std::string& node, std::string_view listing);
 std::vector<Snapshot> snapshots_in(const std::string& node, const deploy::Lvm& lvm);
+/// Those that must make room for the guests in the thin pool below DISK, in that order: the bases
+/// of backups and, if the pool is nearly full, what running backups and clones are reading.
+std::vector<Snapshot> snapshots_to_drop(const std::string& node, const deploy::Lvm& lvm,
+                                        const std::string& disk);
 /// Sets the path of SNAPSHOT, which is to be one of DISK.
 /// Errors: conflict when that is no logical volume, or there is no room.
 Result<Words> create_command(Snapshot& snapshot, const std::string& disk, std::string_view listing);

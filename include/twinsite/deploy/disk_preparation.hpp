@@ -29,8 +29,9 @@ struct DiskPreparation {
     Preparation action = Preparation::none;
     bool ours = false; ///< it has new_volume_tag, or is about to be created with it
     bool has_metadata = false;
-    std::string pool{};            ///< where it needs space, if anywhere
-    std::int64_t needed_bytes = 0; ///< in that pool
+    std::string pool{};               ///< where it needs space, if anywhere
+    std::int64_t needed_bytes = 0;    ///< in that pool
+    std::int64_t committed_bytes = 0; ///< the size of a thin volume that is new, and no replacement
 };
 
 struct DiskSurvey {

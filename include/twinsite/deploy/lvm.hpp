@@ -49,6 +49,8 @@ public:
     Lvm() = default;
 
     [[nodiscard]] const std::vector<LogicalVolume>& volumes() const { return volumes_; }
+    /// One that is about to be created.
+    void add(LogicalVolume volume) { volumes_.push_back(std::move(volume)); }
     /// By path or full name; null if there is none.
     [[nodiscard]] const LogicalVolume* find(std::string_view name) const;
     /// The snapshots of DISK that have a fixed amount of space, including invalid ones.

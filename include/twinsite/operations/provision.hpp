@@ -9,6 +9,7 @@ namespace twinsite::operations {
 
 struct InitRequest : deploy::InitRequest {
     std::string witness{}; ///< a host for etcd
+    bool thick = false;    ///< use the volume groups without thin pools
 
     [[nodiscard]] static bool resumable() { return false; }
 };

@@ -49,6 +49,7 @@ struct Node {
     std::uint32_t id = 0; ///< corosync's nodeid; 0 for a remote node
     /// It runs Pacemaker Remote instead of Corosync: it has no vote, and a member manages it.
     bool remote = false;
+    std::int64_t pool_mib = 0; ///< of the thin pool, if deploy is to create it
 
     [[nodiscard]] std::int64_t usable_mib() const { return memory_mib - reserve_mib; }
     /// Those of the cluster, of storage and of migrations, each once.
@@ -265,6 +266,8 @@ struct Policy {
     std::int64_t cpu_overcommit = 0; ///< CPUs of VMs for each one of a host; 0: not counted
     /// Seconds for which a host or replica must have been stable before anything fails back to it.
     std::int64_t failback_delay = 0;
+    /// The sizes of the volumes in a thin pool may add up to this share of it; 0: any.
+    std::int64_t thin_commit_percent = 0;
     bool operator==(const Policy&) const = default;
 };
 

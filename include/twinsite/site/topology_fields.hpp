@@ -139,6 +139,9 @@ void describe(auto& file, Node& node) {
                {.form = Form::pool,
                 .help = "LVM volume group, or VG/POOL for a thin pool, in which twinsite creates "
                         "the disks of LUNs. If omitted, create the disks manually"});
+    file.value("pool_mib", node.pool_mib,
+               {.help = "If the thin pool does not exist, \"deploy\" creates it with this size; 0: "
+                        "create it manually"});
 }
 
 // ---- pdus.P
@@ -636,6 +639,11 @@ void describe(auto& file, Policy& policy) {
                 .cib = "failback_delay",
                 .help = "Seconds for which a host or replica must have been stable before VMs or "
                         "LUNs fail back to it"});
+    file.value("thin_commit_percent", policy.thin_commit_percent,
+               {.high = 100000,
+                .help = "The sizes of the volumes in a thin pool may add up to this percentage of "
+                        "the pool. \"init\" sets 75, which leaves room for snapshots. More "
+                        "overcommits the pool; 0: no limit"});
     file.value("vm_follows_lun", policy.vm_follows_lun,
                {.default_value = true,
                 .always_written = true,

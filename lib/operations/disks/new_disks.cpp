@@ -1,5 +1,6 @@
 #include <twinsite/base/text.hpp>
 #include <twinsite/deploy/lvm_filter.hpp>
+#include <twinsite/deploy/thin_pool.hpp>
 #include <twinsite/operations/disks/new_disks.hpp>
 #include <twinsite/operations/disks/running_copies.hpp>
 #include <twinsite/site/storage.hpp>
@@ -45,6 +46,15 @@ Result<deploy::Lvm> survey_lvm(Machines& machines, const std::string& node) {
     argv.back() = "--options=vg_name,vg_free,vg_extent_size";
     const auto groups = machines.run({node, "list the volume groups", {.argv = argv, .input = {}}});
     return deploy::Lvm(output->out + (groups && groups->ok() ? groups->out : ""));
+}
+
+/// LVM creates a thin pool without them, but does not activate it after a reboot.
+Status check_thin_tools(Machines& machines, const std::string& node) {
+    const auto output = TRY(machines.run(
+        disk_step({node, "/usr/sbin/thin_check"}, "look for thin_check", {"test", "-x"})));
+    return output.ok() ? Status()
+                       : fail(ErrorKind::not_installed,
+                              node + ": install the package thin-provisioning-tools");
 }
 
 Result<bool> begins_with_zeros(Machines& machines, const site::Replica& at, std::int64_t bytes) {
@@ -208,8 +218,13 @@ Status NewDisks::check() {
             }
         }
     }
+    pool_steps_ = TRY(deploy::plan_thin_pools(topology_, survey));
+    for (const deploy::Step& step : pool_steps_) {
+        TRY(check_thin_tools(machines_, step.node));
+    }
     disks_ = deploy::plan_preparation(topology_, survey);
     TRY(deploy::check_preparation_space(disks_, survey));
+    TRY(deploy::check_commitment(topology_, disks_, survey));
     zeroed_.clear();
     for (const DiskPreparation& disk : disks_) {
         if (disk.action == Preparation::demand_zeros) {
@@ -243,7 +258,8 @@ deploy::Reports NewDisks::proven_reports() const {
 
 Result<std::vector<deploy::Step>> NewDisks::preview_preparation() const {
     const deploy::Reports reports = proven_reports();
-    auto steps = deploy::pool_steps(topology_, reports);
+    auto steps = pool_steps_;
+    std::ranges::copy(deploy::pool_steps(topology_, reports), std::back_inserter(steps));
     for (const DiskPreparation& disk : disks_) {
         std::ranges::copy(erasing_steps(disk), std::back_inserter(steps));
         add_untagging(steps, disk);
@@ -266,6 +282,7 @@ bool NewDisks::erases() const {
 }
 
 Status NewDisks::prepare() {
+    TRY(machines_.take(pool_steps_));
     TRY(machines_.take(deploy::pool_steps(topology_, machines_.reports())));
     TRY(erase_new_disks(machines_, disks_));
     // Only now: erasing fails on a disk that the host uses, which must stay visible to its LVM.

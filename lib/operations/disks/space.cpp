@@ -1,10 +1,12 @@
 #include <twinsite/backup/snapshot.hpp>
 #include <twinsite/base/canonical.hpp>
 #include <twinsite/base/text.hpp>
+#include <twinsite/deploy/thin_pool.hpp>
 #include <twinsite/operations/disks/space.hpp>
 #include <twinsite/operations/disks/unused.hpp>
 
 #include <algorithm>
+#include <set>
 
 namespace twinsite::operations {
 
@@ -84,6 +86,50 @@ Status check_pool_space(Environment& env, const site::Topology& topology,
         TRY(is_new ? replica.check_allocation(pool, {bytes}) : replica.check(bytes));
     }
     return {};
+}
+
+Status check_growth_commitment(Environment& env, const site::Topology& topology,
+                               site::Volume volume, std::int64_t mib) {
+    const std::int64_t percent = topology.policy.thin_commit_percent;
+    NodeSessions nodes(env);
+    volume.size_mib = mib;
+    const auto replicas =
+        TRY(percent == 0 ? std::vector<ReplicaSpace>() : replica_space(nodes, volume));
+    for (const ReplicaSpace& replica : replicas) {
+        const deploy::LogicalVolume* disk = replica.lvm.find(replica.disk);
+        const std::int64_t growth =
+            disk == nullptr ? 0 : deploy::backing_bytes(volume) - disk->bytes;
+        const Status fits = growth > 0 ? deploy::check_commitment(replica.lvm, disk->pool, percent,
+                                                                  {.volumes = growth})
+                                       : Status();
+        if (!fits) {
+            return fail(fits.error().in(replica.node->name()));
+        }
+    }
+    return {};
+}
+
+Status release_pool_space(Environment& env, const std::string& disk) {
+    const auto run = [&](Session::Words argv) {
+        return env.commands.run_ok({std::move(argv), {}, {}}, env.deadline(Session::usual_timeout));
+    };
+    Status outcome;
+    for (std::set<std::string> attempted;;) { // each snapshot once
+        const deploy::Lvm lvm(TRY(run(deploy::Lvm::list_command())));
+        const auto snapshots = backup::snapshots_to_drop(env.node, lvm, disk);
+        const auto next = std::ranges::find_if(snapshots, [&](const backup::Snapshot& each) {
+            return !attempted.contains(each.path);
+        });
+        if (next == snapshots.end()) {
+            return outcome;
+        }
+        attempted.insert(next->path);
+        if (const auto removed = run(backup::remove_command(*next))) {
+            env.reporter.note("removed " + next->path);
+        } else {
+            outcome = fail(removed.error());
+        }
+    }
 }
 
 std::int64_t discard_granularity(const std::vector<ReplicaSpace>& replicas) {

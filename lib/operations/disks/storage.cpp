@@ -4,7 +4,9 @@
 #include "lib/operations/storage/driver.hpp"
 
 #include <twinsite/base/file.hpp>
+#include <twinsite/base/snapshot_conventions.hpp>
 #include <twinsite/base/vm_conventions.hpp>
+#include <twinsite/deploy/thin_pool.hpp>
 #include <twinsite/operations/disks/unused.hpp>
 #include <twinsite/operations/domains.hpp>
 #include <twinsite/site/disk_move.hpp>
@@ -48,6 +50,20 @@ Status renew_generation_id(NodeSessions& nodes, const site::Topology& topology,
         }
     }
     return {};
+}
+
+/// A user's snapshot can keep all data that DISK has now. KEPT_BYTES: by those taken with it.
+Status check_snapshot_commitment(const site::Topology& topology, const Snapshot& snapshot,
+                                 const deploy::Lvm& lvm, const std::string& disk,
+                                 std::int64_t& kept_bytes) {
+    const deploy::LogicalVolume* origin = lvm.find(disk);
+    if (origin == nullptr || snapshot.name.starts_with(snapshot_conventions::internal_prefix)) {
+        return {};
+    }
+    kept_bytes += origin->allocated_bytes();
+    return deploy::check_commitment(lvm, origin->pool, topology.policy.thin_commit_percent,
+                                    {.snapshots = kept_bytes})
+        .map_error([&](const Error& error) { return error.in(snapshot.node); });
 }
 
 } // namespace
@@ -204,6 +220,7 @@ Result<Snapshots> Storage::take(const Subject& subject, const std::string& name,
     TRY(make_way(subject, name));
     Snapshots taken;
     std::vector<std::function<Status()>> steps;
+    std::map<std::string, std::int64_t> kept_bytes; // by node
     const std::int64_t time = env_.unix_time_ms() / 1000;
     for (const site::DomainDisk& disk : subject.disks) {
         const std::string volume = site::volume_name(*disk.lun, *disk.volume);
@@ -220,6 +237,8 @@ Result<Snapshots> Storage::take(const Subject& subject, const std::string& name,
         const auto create =
             TRY(backup::create_command(snapshot, below->disk, volumes)
                     .map_error([&](const Error& error) { return error.in(snapshot.node); }));
+        TRY(check_snapshot_commitment(topology_, snapshot, deploy::Lvm(volumes), below->disk,
+                                      kept_bytes[snapshot.node]));
         TRY(node->defer(backup::remove_command(snapshot), longest_snapshot_silence));
         steps.emplace_back([this, node, create, &disk] {
             env_.reporter.activity(

@@ -4,6 +4,7 @@
 #include <twinsite/base/text.hpp>
 #include <twinsite/config/topology_file.hpp>
 #include <twinsite/deploy/node_files.hpp>
+#include <twinsite/deploy/thin_pool.hpp>
 #include <twinsite/operations/json.hpp>
 #include <twinsite/operations/machines.hpp>
 #include <twinsite/operations/provision.hpp>
@@ -177,12 +178,15 @@ Result<Plan> plan(Environment& env, const InitRequest& request) {
     const auto hosts = TRY(or_bad_request(topology_from_options(request)));
     const auto requested = TRY(with_witness(env, hosts, request.witness));
     const auto reports = TRY(probe_new_hosts(env, requested));
-    const auto topology =
+    auto topology =
         deploy::complete_topology(requested, reports, resolve_host_names(env, requested),
                                   request.cluster_networks, request.portal_networks);
     if (!topology) {
         const Error& error = topology.error();
         return error.kind == ErrorKind::invalid_config ? bad_request(error) : fail(error);
+    }
+    if (!request.thick) {
+        topology = deploy::with_thin_pools(*std::move(topology), reports);
     }
     Json document = Json::parse(config::to_text(*topology));
     document.erase("corosync"); // only defaults

@@ -172,6 +172,7 @@ Result<Plan> plan_volume_growth(Environment& env, const site::Topology& topology
         return fail(ErrorKind::conflict, fmt::format("{} has {} MiB, and cannot be shrunk",
                                                      request.name, old.volume->size_mib));
     }
+    TRY(check_growth_commitment(env, topology, *old.volume, request.size_mib));
     warn_of_single_slice(env, topology, old);
     std::vector<std::string> path{"luns", old.lun->name, "size_mib"};
     if (!old.volume->name.empty()) {

@@ -113,6 +113,7 @@ Result<Node> node_from(const Topology& topology, Description said) {
         node.storage = false;
         node.compute = true;
         node.pool.clear();
+        node.pool_mib = 0;
     }
     node.name = said.name;
     return node;

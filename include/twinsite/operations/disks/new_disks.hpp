@@ -37,6 +37,7 @@ private:
     std::set<std::string> named_;
     std::vector<deploy::DiskPreparation> disks_;
     std::set<std::pair<std::string, std::string>> zeroed_; ///< node and device, after prepare()
+    std::vector<deploy::Step> pool_steps_;
     std::vector<deploy::Step> filter_steps_;
     bool joins_ = false;
 };

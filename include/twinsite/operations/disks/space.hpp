@@ -36,6 +36,14 @@ Status check_space(Environment& env, const NamedDisk& disk, std::int64_t bytes);
 Status check_pool_space(Environment& env, const site::Topology& topology,
                         const site::Volume& volume, std::int64_t bytes);
 
+/// Error conflict: growing VOLUME to MIB would overcommit a thin pool beyond the policy.
+Status check_growth_commitment(Environment& env, const site::Topology& topology,
+                               site::Volume volume, std::int64_t mib);
+
+/// Removes snapshots from the thin pool below DISK on this node, as backup::snapshots_to_drop()
+/// says.
+Status release_pool_space(Environment& env, const std::string& disk);
+
 /// The unit in which a discard zeroes and deallocates all REPLICAS; 0 if it does not.
 std::int64_t discard_granularity(const std::vector<ReplicaSpace>& replicas);
 
