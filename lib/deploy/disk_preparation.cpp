@@ -73,8 +73,14 @@ DiskPreparation prepare_disk(const site::Topology& topology, const DiskSurvey& s
     }
     const LogicalVolume* thin_pool = surveyed_volume(survey, at.node, plan.pool);
     if (!plan.ours) {
-        const bool named = survey.named.contains(name_of_disk(at.node, at.disk));
-        plan.action = prepare_foreign_disk(purpose, disk, named && !plan.has_metadata, existing);
+        const auto is_named = [&](const site::Replica& each) {
+            return survey.named.contains(name_of_disk(each.node, each.disk));
+        };
+        // The replicas that "volume remove" has kept are erased together or not at all.
+        const bool erasable = plan.has_metadata ? purpose == DiskPurpose::new_volume &&
+                                                      std::ranges::all_of(volume.replicas, is_named)
+                                                : is_named(at);
+        plan.action = prepare_foreign_disk(purpose, disk, erasable, existing);
     } else if (thin_pool != nullptr && thin_pool->zeroing) {
         plan.action = Preparation::new_thin;
     } else {

@@ -231,6 +231,13 @@ Status NewDisks::check() {
             machines_.env().reporter.activity(disk.at.node,
                                               "check that " + disk.at.disk + " is empty");
         }
+        if (disk.has_metadata && disk.action == Preparation::demand_zeros &&
+            named_.contains(disk.at.node + ":" + disk.at.disk)) {
+            return fail(ErrorKind::conflict,
+                        fmt::format("{} on {} is a replica of a removed volume; name all of its "
+                                    "replicas with --use-disk to erase it, or none to reattach it",
+                                    disk.at.disk, disk.at.node));
+        }
         if (TRY(inspect_new_disk(machines_, disk, peers_of_disk(topology_, disk.at)))) {
             zeroed_.emplace(disk.at.node, disk.at.disk);
         }
