@@ -64,7 +64,7 @@ constexpr auto help_entries = std::to_array<HelpEntry>({
     {task_guests, "vm import", "erp erp.ova --site rz1 --network \"VM Network=br0\" --yes"},
     {task_guests, "vm fix", "web --yes"},
     {task_guests, "vm remove", "web --confirm web --yes"},
-    {task_guests, "clone", "web web2 --to red/web2 --yes"},
+    {task_guests, "clone", "debian web --ssh-key id_ed25519.pub --yes"},
     {task_guests, "move", "vm web --to rz2 --with-lun --yes"},
     {task_guests, "move", "disk web:vda --to blue/web --yes"},
     {task_guests, "balance", "--yes"},

@@ -1,4 +1,5 @@
 // snapshot, clone, backup and restore, and the hidden commands that they and a disk move start.
+#include "cli/commands/setup.hpp"
 #include "cli/frontend/output.hpp"
 
 #include <twinsite/backup/blocks.hpp>
@@ -91,7 +92,10 @@ void add_clone_command(Command& clone) {
     auto& request = clone.runs<operations::CloneRequest>();
     clone.options = {{"VM", &request.vm, "The VM to clone; it keeps running", true},
                      {"NAME", &request.name, "The name of the copy", true},
-                     {"--to", &request.to, "LUN or LUN/VOLUME that no VM uses", true}};
+                     {"--to", &request.to,
+                      "LUN for the new disks, or an unused LUN/VOLUME for the first (default: "
+                      "beside the original)"}};
+    add_first_boot_options(clone, request.cloud_init, request.no_start);
     add_freeze_options(clone, request.freeze);
 }
 

@@ -209,7 +209,7 @@ void add_vm_set_command(Command& vm) {
 void add_vm_commands(Command& vm) {
     Command& add = vm.command("add", "Create a VM and start it");
     auto& request = add.runs<operations::AddVmRequest>();
-    auto& cloud = request.cloud_init;
+
     const std::vector<std::string> given_xml{"--config", "--like"};
     add.options = {
         {"NAME", &request.vm.name, "Name of the new VM", true},
@@ -219,10 +219,6 @@ void add_vm_commands(Command& vm) {
         size_option("--disk-size", request.disk_mib,
                     "Size of the new volume, such as 40G (default: that of the image)", false),
         {"--image", &request.image, "Disk image to import, in any format that qemu-img reads"},
-        {"--ssh-key", &cloud.ssh_keys, "Public key for cloud-init; may be repeated", false, "FILE"},
-        {"--user-data", &cloud.user_data, "User data for cloud-init", false, "FILE"},
-        {"--network-config", &cloud.network_config, "Network configuration for cloud-init", false,
-         "FILE"},
         {"--config", &request.vm.config, "Use this domain XML instead of generating one"},
         excluding({"--config"}, {"--like", &request.like, "Derive the domain XML from this VM's"}),
         excluding({"--config"}, size_option("--memory,--memory-mib", request.memory_mib,
@@ -240,6 +236,7 @@ void add_vm_commands(Command& vm) {
                    false, "ID"}),
         excluding(given_xml, {"--cpu-model", &request.cpu_model,
                               "CPU model (default: the best common one)", false, "MODEL"})};
+    add_first_boot_options(add, request.cloud_init, request.no_start);
     add_new_hardware_options(add, request);
     add_vm_set_command(vm);
 
@@ -256,6 +253,17 @@ void add_vm_commands(Command& vm) {
 }
 
 } // namespace
+
+void add_first_boot_options(Command& command, operations::CloudInitFiles& cloud, bool& no_start) {
+    command.options.insert(
+        command.options.end(),
+        {{"--ssh-key", &cloud.ssh_keys, "Public key for cloud-init; may be repeated", false,
+          "FILE"},
+         {"--user-data", &cloud.user_data, "User data for cloud-init", false, "FILE"},
+         {"--network-config", &cloud.network_config, "Network configuration for cloud-init", false,
+          "FILE"},
+         {"--no-start", &no_start, "Leave the VM stopped, for example as a template"}});
+}
 
 void add_provision_commands(Command& root) {
     add_init_command(root);

@@ -197,6 +197,15 @@ std::int64_t backing_bytes(const site::Volume& volume) {
     return with_metadata(volume) << 20;
 }
 
+std::int64_t volume_mib_for(std::int64_t bytes) {
+    const std::int64_t rounded = (bytes + (1 << 20) - 1) >> 20;
+    site::Volume volume{.name = {}, .size_mib = rounded, .device = {}, .replicas = {{}, {}}};
+    while (volume.size_mib > 1 && drbd_data_bytes(backing_bytes(volume)) > bytes) {
+        --volume.size_mib;
+    }
+    return drbd_data_bytes(backing_bytes(volume)) == bytes ? volume.size_mib : rounded;
+}
+
 /// In blocks of 4 KiB: a bitmap for each peer, eight for the activity log, one superblock.
 std::int64_t drbd_data_bytes(std::int64_t disk_bytes, std::int64_t peers) {
     constexpr std::int64_t block = 4096;

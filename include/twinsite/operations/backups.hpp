@@ -3,7 +3,7 @@
 #pragma once
 
 #include <twinsite/backup/snapshot.hpp>
-#include <twinsite/operations/plan.hpp>
+#include <twinsite/operations/provision.hpp>
 
 namespace twinsite::operations {
 
@@ -48,8 +48,10 @@ std::string snapshot_table(const std::vector<backup::Snapshot>& snapshots, bool 
 struct CloneRequest {
     std::string vm;
     std::string name;
-    std::string to; ///< a volume
+    std::string to; ///< a LUN, or the first disk; "": beside the original
     FreezeOptions freeze{};
+    CloudInitFiles cloud_init{};
+    bool no_start = false;
 };
 Result<Plan> plan(Environment& env, const CloneRequest& request);
 Result<Locks> locks(Environment& env, const CloneRequest& request);

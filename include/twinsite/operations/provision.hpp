@@ -83,8 +83,8 @@ Result<Plan> plan(Environment& env, const GrowRequest& request);
 
 struct RemoveRequest {
     std::string name;
-    std::string confirm;      ///< the same name
-    bool delete_data = false; ///< not for VMs
+    std::string confirm; ///< the same name
+    bool delete_data = false;
 };
 struct RemoveLunRequest : RemoveRequest {};
 struct RemoveVolumeRequest : RemoveRequest {};
@@ -137,6 +137,9 @@ struct AddVmRequest {
     std::string firmware_volume{}; ///< LUN/VOLUME for UEFI variables and TPM state, or "none"
     std::function<Result<std::string>()> uefi_variables{}; ///< those that a clone starts with
     std::string xen_type{};                                ///< hvm, pvh or pv
+    bool no_start = false;
+    /// Of a clone: writes the disks of LIKE to those with the given names, in the same order.
+    std::function<Status(const std::vector<std::string>&)> copy_disks{};
 };
 Result<Plan> plan(Environment& env, const AddVmRequest& request);
 

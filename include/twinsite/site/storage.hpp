@@ -1,6 +1,7 @@
 // What each kind of storage can do, and how a domain refers to it. Pure.
 #pragma once
 
+#include <twinsite/base/result.hpp>
 #include <twinsite/site/topology.hpp>
 #include <twinsite/site/xml.hpp>
 
@@ -41,5 +42,12 @@ void set_disk_source(Xml& disk, const Lun& lun, const Volume& volume, std::strin
 /// Makes it a disk of DOMAIN that holds plain guest data: the disk that already refers to it,
 /// otherwise the first one, otherwise a new one.
 void attach_disk(Xml& domain, const Lun& lun, const Volume& volume, std::string_view file);
+
+/// Whether reading DISK, a <disk> on LUN, without its guest yields what the guest sees.
+bool has_plain_contents(const Xml& disk, const Lun& lun);
+/// ORIGINAL, a <disk> on FROM, for another VM that has a copy of it on that storage.
+/// Error conflict: its format or its encryption cannot be kept there.
+Result<Xml> copied_disk(const Xml& original, const Lun& from, const Lun& lun, const Volume& volume,
+                        std::string_view file);
 
 } // namespace twinsite::site

@@ -2,10 +2,7 @@
 
 #include <twinsite/base/table.hpp>
 #include <twinsite/base/text.hpp>
-#include <twinsite/firmware/record.hpp>
 #include <twinsite/operations/json.hpp>
-#include <twinsite/operations/provision.hpp>
-#include <twinsite/site/firmware_state.hpp>
 
 #include <fmt/chrono.h>
 #include <fmt/format.h>
@@ -160,55 +157,6 @@ Result<Plan> plan(Environment& env, const RollbackRequest& request) {
                   .effect = Effect::destructive,
                   .run = [=] { return work->storage.overwrite(subject, images, true, found); }}},
                 fmt::format("Rolled {} back to its state at {}.", request.subject, then)};
-}
-
-Result<Locks> locks(Environment& env, const CloneRequest& request) {
-    Locks all = TRY(disk_locks(env, "", {request.to}));
-    all.objects.insert(all.objects.end(), {topology_lock, "vm:" + request.vm});
-    return all;
-}
-
-Result<Plan> plan(Environment& env, const CloneRequest& request) {
-    const auto work = TRY(begin_snapshot_work(env));
-    AddVmRequest addition{.vm = {request.name, {request.to}, {}}, .like = request.vm};
-    // Once the VM is in the topology it has its disk, and may be running on it.
-    if (find_vm(work->topology, request.name)) {
-        return env.checkpoint.resumed || topology_committed(env)
-                   ? plan(env, addition)
-                   : fail(ErrorKind::conflict, fmt::format("VM {} already exists", request.name));
-    }
-    const Subject subject = TRY(find_subject(work->topology, "vm:" + request.vm));
-    const bool has_firmware = site::is_firmware_volume(subject.disks.back());
-    if (subject.disks.size() != (has_firmware ? 2U : 1U)) {
-        return fail(ErrorKind::conflict,
-                    request.vm + " has several disks: back it up, restore them with --to, and add "
-                                 "the VM with its own domain XML");
-    }
-    TRY(work->storage.fill({request.to}, {{"", subject.disks.front().bytes}}, false));
-    // The clone needs the boot entries and Secure Boot keys, but must not share the TPM's identity.
-    const auto original = std::make_shared<firmware::MemoryVolume>();
-    if (has_firmware) {
-        addition.uefi_variables = [original] {
-            return firmware::load(*original, firmware::Part::variables);
-        };
-    }
-    const auto copy = [work, subject, request, original]() -> Status {
-        const Snapshots taken = TRY(work->storage.take(subject, backup::temporary, request.freeze));
-        const Images images = TRY(work->storage.images(subject, taken));
-        if (images.size() > 1) {
-            original->image = TRY(images.back().read(0));
-        }
-        TRY(work->storage.fill({request.to}, {images.front()}, true));
-        return work->storage.discard();
-    };
-    Plan steps = TRY(plan(env, addition));
-    steps.steps.insert(
-        steps.steps.begin(),
-        Step{.name = fmt::format("copy the disk of {} to {}, overwriting its contents", request.vm,
-                                 request.to),
-             .effect = Effect::destructive,
-             .run = copy});
-    return steps;
 }
 
 } // namespace twinsite::operations

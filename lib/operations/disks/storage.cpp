@@ -215,6 +215,20 @@ Status Storage::check_copies(bool current) {
     return {};
 }
 
+Status Storage::check_room_for_snapshots(const Subject& subject) {
+    for (const site::DomainDisk& disk : subject.disks) {
+        Snapshot trial{subject.key, backup::temporary, 0,
+                       site::volume_name(*disk.lun, *disk.volume)};
+        const std::string node = TRY(node_for(disk));
+        const std::string volumes = TRY(listing(node));
+        const auto below = std::ranges::find(disk.volume->replicas, node, &site::Replica::node);
+        if (const auto create = backup::create_command(trial, below->disk, volumes); !create) {
+            return fail(create.error().in(node));
+        }
+    }
+    return {};
+}
+
 Result<Snapshots> Storage::take(const Subject& subject, const std::string& name,
                                 const FreezeOptions& freeze) {
     TRY(make_way(subject, name));

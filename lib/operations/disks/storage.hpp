@@ -41,6 +41,8 @@ public:
     [[nodiscard]] Status all_answered() const;
     Status remove(const Snapshots& snapshots);
 
+    /// Error conflict: take() would find no logical volume or no room.
+    Status check_room_for_snapshots(const Subject& subject);
     /// Unless they are kept, the nodes remove them when this ends, however it does.
     Result<Snapshots> take(const Subject& subject, const std::string& name,
                            const FreezeOptions& freeze);

@@ -2,11 +2,14 @@
 // step, neither the topology nor the cluster has a VM that could start on a partial disk.
 #include "lib/operations/provision/vm_design.hpp"
 #include "lib/operations/storage/driver.hpp"
+#include "lib/operations/vms/resource.hpp"
 
 #include <twinsite/base/text.hpp>
 #include <twinsite/config/topology_file.hpp>
 #include <twinsite/operations/disks/guests.hpp>
 #include <twinsite/site/domain.hpp>
+#include <twinsite/site/ids.hpp>
+#include <twinsite/site/render.hpp>
 
 #include <fmt/format.h>
 
@@ -56,6 +59,56 @@ Result<Plan> plan_vm_storage(Environment& env, const VmDesign& design) {
     return result;
 }
 
+/// The disks of a clone count as partial until the VM is defined.
+Step copy_step(Environment& env, const VmDesign& design, const AddVmRequest& request) {
+    std::vector<std::string> names;
+    for (const DesignedDisk& each : design.disks) {
+        if (each.name != design.firmware.volume) {
+            names.push_back(each.name);
+        }
+    }
+    const bool overwrites = design.disks.front().volume == DesignedDisk::Volume::existing;
+    const auto copy = [&env, design, names, write = request.copy_disks]() -> Status {
+        const site::Topology& topology = design.storage.topology;
+        for (const DesignedDisk& each : std::span(design.disks).first(names.size())) {
+            const NamedDisk disk = TRY(find_disk(topology, each.name));
+            const DiskDriver& driver = driver_of(disk.lun);
+            if (each.volume != DesignedDisk::Volume::existing) {
+                TRY(driver.check_exported(env, disk, design.guest.vm.name, true));
+            }
+            TRY(driver.mark_partial(env, topology, each.name, true));
+        }
+        return write(names);
+    };
+    return {.name = fmt::format("copy the disk{} of {} to {}{}", names.size() > 1 ? "s" : "",
+                                request.like, join(names, ", "),
+                                overwrites ? ", overwriting its contents" : ""),
+            .effect = overwrites ? Effect::destructive : Effect::change,
+            .run = copy};
+}
+
+/// Adds the resource of VM as stopped, before its constraints. Applying the topology keeps that
+/// role.
+Step disabling_step(Environment& env, const site::Topology& topology, const std::string& vm) {
+    const auto add = [topology, id = site::vm_id(vm)](site::Xml& cib) -> Status {
+        if (!vm_primitive(cib, id)) {
+            site::Xml rendered = site::render_cib(topology);
+            site::Xml primitive = *TRY(vm_primitive(rendered, id));
+            set_vm_meta(primitive, "target-role", "Stopped");
+            site::Xml& configuration = cib.ensure("configuration");
+            configuration.ensure("resources").add(std::move(primitive));
+            for (site::Xml& tag : configuration.ensure("tags").children) {
+                if (tag.get("id") == site::ownership_tag) {
+                    tag.add({"obj_ref", {{"id", id}}, {}});
+                }
+            }
+        }
+        return {};
+    };
+    return {.name = fmt::format("add {} to the cluster without starting it", vm),
+            .run = [&env, add] { return edit_cib(env, add); }};
+}
+
 /// Writes the files on this host, from where they are distributed.
 Step definition_step(Environment& env, const VmDesign& design, const Edit& add_vm) {
     Step step = commit_step(env, "define VM " + design.guest.vm.name, add_vm);
@@ -79,7 +132,11 @@ Step definition_step(Environment& env, const VmDesign& design, const Edit& add_v
 Result<Plan> plan(Environment& env, const AddVmRequest& request) {
     const site::Topology topology = TRY(load_topology(env));
     if (is_continued(env, find_vm(topology, request.vm.name).has_value())) {
-        return plan_rollout(env, {.addition = unchanged});
+        Plan rest = TRY(plan_rollout(env, {.addition = unchanged}));
+        if (request.no_start && !rest.steps.empty()) { // the last two apply and verify
+            rest.steps.insert(rest.steps.end() - 2, disabling_step(env, topology, request.vm.name));
+        }
+        return rest;
     }
     auto design = design_vm(env, topology, request);
     if (!design) {
@@ -96,6 +153,9 @@ Result<Plan> plan(Environment& env, const AddVmRequest& request) {
                                   vm.cpus > 1 ? "s" : ""));
     TRY(check_host_capabilities(env, topology, request, design->guest.domain));
     Plan result = TRY(plan_vm_storage(env, *design));
+    if (design->is_copy) {
+        result.add(copy_step(env, *design, request));
+    }
 
     if (const auto findings = check_host_cpus(env, topology, {design->guest})) {
         report_advice(env, *findings);
@@ -108,7 +168,11 @@ Result<Plan> plan(Environment& env, const AddVmRequest& request) {
     result.add(definition_step(env, *design, add_vm));
     result.append(plan_distribution(env, complete, design->files));
     result.append(plan_chap_secrets(env, complete.topology, {design->guest}));
-    preview_apply(env, complete.topology);
+    if (request.no_start) {
+        result.add(disabling_step(env, complete.topology, vm.name));
+    } else {
+        preview_apply(env, complete.topology);
+    }
     result.add(apply_step(env, complete.topology));
     result.add(verification_step(env, complete.topology));
     return result;

@@ -4,8 +4,10 @@
 
 #include <twinsite/base/file.hpp>
 #include <twinsite/base/text.hpp>
+#include <twinsite/domain/source.hpp>
 #include <twinsite/firmware/record.hpp>
 #include <twinsite/operations/disks/guests.hpp>
+#include <twinsite/operations/live.hpp>
 #include <twinsite/site/datastore.hpp>
 #include <twinsite/site/disk_move.hpp>
 #include <twinsite/site/domain.hpp>
@@ -109,7 +111,7 @@ Status assign_macs(site::Xml& domain, std::span<const std::string> macs) {
 }
 
 Status design_vm_hardware(const VmDesign& design, const AddVmRequest& add, site::Xml& domain) {
-    TRY(attach_additional_disks(design, domain));
+    TRY(design.is_copy ? Status() : attach_additional_disks(design, domain));
     TRY(add.disk_bus.empty() ? Status() : site::set_disk_bus(domain, add.disk_bus));
     TRY(add.firmware.empty() ? Status() : site::set_firmware(domain, add.firmware));
     TRY(site::resize(domain, {0, add.max_memory_mib, add.cpus, add.max_cpus}));
@@ -161,26 +163,77 @@ Result<DomainFile> original_domain(Environment& env, const site::Topology& topol
     return file;
 }
 
+/// Error conflict: DISK does not hold what ELEMENT, its <disk>, says.
+Status check_contents(Environment& env, const NamedDisk& disk, const site::Xml& element,
+                      const std::string& model) {
+    const site::Xml* driver = element.child("driver");
+    const bool is_qcow2 = driver != nullptr && driver->get("type") == "qcow2";
+    if (!is_qcow2 && !domain::source_of(element).encrypted) {
+        return {};
+    }
+    const Live live = TRY(read_cluster(env));
+    const std::string node = TRY(promoted_on(live.state, *disk.lun));
+    const std::string start = TRY(env.remote.run_ok(
+        node,
+        {{"od", "--address-radix=n", "--format=c", "--read-bytes=3", disk.volume->device}, {}}));
+    if (join(split(start), "") == (is_qcow2 ? "QFI" : "LUK")) {
+        return {};
+    }
+    return fail(ErrorKind::conflict,
+                fmt::format("the disk of {} is in {} format, but {} is not; use --image, "
+                            "--disk-size or \"twinsite clone\"",
+                            model, is_qcow2 ? "qcow2" : "LUKS", name_of(disk)));
+}
+
+/// The first disk, or all disks of a clone. DOMAIN is made from MODEL.
+Status attach_first_disks(Environment& env, const VmDesign& design, const AddVmRequest& add,
+                          site::Xml model, site::Xml& domain) {
+    const site::Topology& topology = design.storage.topology;
+    const DesignedDisk& first = design.disks.front();
+    const NamedDisk disk = TRY(find_disk(topology, first.name));
+    const bool is_new =
+        !design.is_copy && (first.image || first.volume != DesignedDisk::Volume::existing);
+    if (!is_new && !add.vm.config.empty()) {
+        return {};
+    }
+    const auto originals = site::guest_disks(topology, model);
+    // An existing volume is taken for a copy of the model's, as after "restore --to".
+    const bool is_restored = !is_new && !add.like.empty() && !originals.empty() &&
+                             !holds_image_files(disk.lun) &&
+                             !holds_image_files(originals.front().lun);
+    if (!design.is_copy && !is_restored) {
+        if (!originals.empty() &&
+            domain::source_of(*site::disk_called(model, originals.front().device)).encrypted) {
+            env.reporter.warning(
+                fmt::format("warning: unlike the model's disk, {} is not encrypted", first.name));
+        }
+        site::attach_disk(domain, *disk.lun, *disk.volume, disk.file);
+        return {};
+    }
+    for (std::size_t i = 0; i < (design.is_copy ? originals.size() : 1); ++i) {
+        const NamedDisk to = TRY(find_disk(topology, design.disks.at(i).name));
+        const site::DomainDisk& from = originals[i];
+        site::Xml copy = TRY(site::copied_disk(*site::disk_called(model, from.device),
+                                               *(from.lun == nullptr ? to.lun : from.lun), *to.lun,
+                                               *to.volume, to.file));
+        TRY(design.is_copy ? Status() : check_contents(env, to, copy, add.like));
+        site::Xml* kept = site::disk_called(domain, from.device);
+        (kept == nullptr ? domain.ensure("devices").add({}) : *kept) = std::move(copy);
+    }
+    return {};
+}
+
 Status design_vm_domain(Environment& env, VmDesign& design, const AddVmRequest& add) {
     const site::Topology& topology = design.storage.topology;
     const std::string& name = add.vm.name;
     const DomainFile file = TRY(original_domain(env, topology, add));
     site::Xml domain = file.domain;
-    const DesignedDisk& first = design.disks.front();
-    const bool new_contents = first.image || first.volume != DesignedDisk::Volume::existing;
-    if (new_contents || add.vm.config.empty()) {
-        const NamedDisk disk = TRY(find_disk(topology, first.name));
-        if (!add.like.empty()) {
-            domain = site::domain_like(
-                domain, {name, *disk.lun, *disk.volume, add.memory_mib, add.cpus}, system_random);
-        }
-        // The clone of a volume keeps its format; that of an image file is raw guest data.
-        const auto originals = site::domain_disks(topology, file.domain);
-        if (new_contents || add.like.empty() || holds_image_files(disk.lun) ||
-            (!originals.empty() && holds_image_files(originals.front().lun))) {
-            site::attach_disk(domain, *disk.lun, *disk.volume, disk.file);
-        }
+    const NamedDisk first = TRY(find_disk(topology, design.disks.front().name));
+    if (!add.like.empty()) {
+        domain = site::domain_like(
+            domain, {name, *first.lun, *first.volume, add.memory_mib, add.cpus}, system_random);
     }
+    TRY(attach_first_disks(env, design, add, file.domain, domain));
     if (domain.ensure("name").text.empty()) {
         domain.ensure("name").text = name;
     }
@@ -302,7 +355,7 @@ Result<VmDesign> design_vm(Environment& env, const site::Topology& topology,
         return fail(ErrorKind::conflict, fmt::format("VM {} already exists", add.vm.name));
     }
     VmDesign design;
-    design.is_copy = !add.like.empty();
+    design.is_copy = add.copy_disks != nullptr;
     design.guest.vm.config = env.path(fmt::format("/etc/twinsite/vm/{}.xml", add.vm.name));
     TRY(design_vm_disks(env, design, topology, add));
     for (const std::string& file : add.cdroms) {

@@ -119,6 +119,34 @@ void attach_disk(Xml& domain, const Lun& lun, const Volume& volume, std::string_
     domain::set_plain_contents(*disk);
 }
 
+bool has_plain_contents(const Xml& disk, const Lun& lun) {
+    const std::string_view format = child_or_empty(disk, "driver").get("type");
+    return !source_of(disk).encrypted &&
+           (capabilities_of(lun).image_files || format.empty() || format == "raw");
+}
+
+Result<Xml> copied_disk(const Xml& original, const Lun& from, const Lun& lun, const Volume& volume,
+                        std::string_view file) {
+    Xml disk = original;
+    std::erase_if(disk.children, [](const Xml& part) {
+        return part.name == "serial" || part.name == "wwn" || part.name == "shareable";
+    });
+    set_disk_source(disk, lun, volume, file);
+    if (!capabilities_of(from).image_files && !capabilities_of(lun).image_files) {
+        domain::copy_encryption(original, disk); // the bytes are the same
+        return disk;
+    }
+    if (!has_plain_contents(original, from)) {
+        return fail(ErrorKind::conflict,
+                    fmt::format("{} is encrypted or is not raw, so it can be copied only from one "
+                                "volume to another",
+                                child_or_empty(original, "target").get("dev")));
+    }
+    Xml alone{"domain", {}, {{"devices", {}, {std::move(disk)}}}};
+    attach_disk(alone, lun, volume, file);
+    return devices_of(alone).front();
+}
+
 void attach_volume(Xml& domain, const Lun& lun, const Volume& volume) {
     attach_disk(domain, lun, volume, "");
 }
