@@ -1,4 +1,4 @@
-// Moves a running guest's disk to another volume.
+// Moves a VM's disk to another volume or datastore.
 #pragma once
 
 #include <twinsite/operations/plan.hpp>

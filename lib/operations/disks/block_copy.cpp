@@ -83,14 +83,12 @@ Result<std::int64_t> copyable_bytes(Session& host, const site::Xml& domain,
     return fail(ErrorKind::protocol, "libvirt reports no size for " + device);
 }
 
-Status check_movable_to(Session& host, const site::Xml& domain, const std::string& device,
-                        const site::Lun& lun) {
+Status check_movable_to(site::Xml domain, const std::string& device, const site::Lun& lun) {
     const site::Capabilities& capabilities = site::capabilities_of(lun);
     if (!capabilities.needs_direct_io) {
         return {};
     }
-    site::Xml live = TRY(live_domain(host, domain));
-    const site::Xml* disk = site::disk_called(live, device);
+    const site::Xml* disk = site::disk_called(domain, device);
     return disk != nullptr && writes_bypass_host_cache(*disk)
                ? Status()
                : fail(ErrorKind::conflict,

@@ -10,9 +10,8 @@ namespace twinsite::operations {
 Result<std::int64_t> copyable_bytes(Session& host, const site::Xml& domain,
                                     const std::string& device);
 
-/// Error conflict: on LUN, the host would cache the writes to DEVICE of the running DOMAIN.
-Status check_movable_to(Session& host, const site::Xml& domain, const std::string& device,
-                        const site::Lun& lun);
+/// Error conflict: on LUN, the host would cache the writes to DEVICE of DOMAIN.
+Status check_movable_to(site::Xml domain, const std::string& device, const site::Lun& lun);
 
 class BlockCopy {
 public:

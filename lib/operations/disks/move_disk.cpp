@@ -1,5 +1,7 @@
 // A running guest's disk is copied to another volume by its qemu; switchover.hpp has the end.
 #include "lib/operations/disks/block_copy.hpp"
+#include "lib/operations/disks/image_writes.hpp"
+#include "lib/operations/disks/stopped_copy.hpp"
 #include "lib/operations/disks/storage.hpp"
 #include "lib/operations/disks/switchover.hpp"
 #include "lib/operations/provision/stages.hpp"
@@ -8,6 +10,7 @@
 #include "lib/operations/storage/driver.hpp"
 
 #include <twinsite/base/text.hpp>
+#include <twinsite/deploy/disk_preparation.hpp>
 #include <twinsite/domain/editor.hpp>
 #include <twinsite/firmware/record.hpp>
 #include <twinsite/operations/disks/space.hpp>
@@ -170,6 +173,8 @@ private:
         if (exists || to == how_.to) {
             const NamedDisk known = TRY(exists);
             TRY(prove_unused(env_, topology_, {known}));
+            NodeSessions nodes(env_);
+            TRY(driver.check_copy_room(nodes, *disk, known, 0));
         }
         const bool overwrites = TRY(driver.exists(env_, topology_, to));
         const std::int64_t bytes = TRY(probe_disk(disk->device));
@@ -178,7 +183,7 @@ private:
             steps.add({.name = "synchronize the configuration files",
                        .run = [&env = env_] { return sync_files(env); }});
         } else {
-            const AddVolumeRequest addition{to, (bytes + (1 << 20) - 1) >> 20};
+            const AddVolumeRequest addition{to, deploy::volume_mib_for(bytes)};
             TRY(exists ? Status() : check_name_is_free(addition));
             steps.append(TRY(plan(env_, addition)));
         }
@@ -247,27 +252,62 @@ private:
         return room == bytes ? 0 : bytes;
     }
 
-    [[nodiscard]] Result<std::string> find_host() const {
+    /// "" if the VM is stopped.
+    [[nodiscard]] Result<std::string> host_if_running() const {
         const auto live = TRY(read_cluster(env_));
         TRY(check_unmarked(live.cib, name_));
-        std::string node = TRY(host_of(live.state, name_));
+        return host_of(live.state, name_);
+    }
+
+    [[nodiscard]] Result<std::string> find_host() const {
+        std::string node = TRY(host_if_running());
         if (node.empty()) {
-            return fail(ErrorKind::conflict,
-                        name_ + " is stopped: only a running guest's disk can be moved");
+            return fail(ErrorKind::conflict, name_ + " was stopped in the meantime");
         }
         return node;
     }
 
     /// Its bytes. Error: it is in no state to be copied.
     Result<std::int64_t> probe_disk(const std::string& device) const {
-        const std::string node = TRY(find_host());
+        const std::string node = TRY(host_if_running());
+        const site::Lun* lun = lun_of(topology_, how_.to);
+        TRY(lun == nullptr ? Status() : check_movable_to(domain_, device, *lun));
+        if (node.empty()) {
+            return probe_stopped_disk(env_, topology_, *vm_, domain_, device);
+        }
         Session host = TRY(env_.remote.open_session(node));
         TRY(check_runs_as_configured(host, topology_, domain_));
-        if (const site::Lun* lun = lun_of(topology_, how_.to)) {
-            TRY(check_movable_to(host, domain_, device, *lun));
-        }
+        const site::Xml live = TRY(live_domain(host, domain_));
+        TRY(lun == nullptr ? Status() : check_movable_to(live, device, *lun));
         return device == firmware_state::device ? firmware::volume_mib << 20
                                                 : copyable_bytes(host, domain_, device);
+    }
+
+    Status move_stopped(site::DiskMove plan) {
+        const site::Node* here = topology_.node(env_.node);
+        plan.host =
+            here != nullptr && here->compute ? env_.node : TRY(other_compute_node(env_.node));
+        Session guard = TRY(env_.remote.open_session(env_.node));
+        auto outcome = move_stopped_disk(env_, topology_, domain_, plan, guard);
+        if (!outcome) {
+            const auto ended = end_failed_move(plan);
+            outcome.error().message += "; " + (ended ? *ended : ended.error().message);
+        }
+        static_cast<void>(guard.commit());
+        env_.reporter.note(TRY(outcome) + ".");
+        return read_files();
+    }
+
+    /// One that is online.
+    [[nodiscard]] Result<std::string> other_compute_node(const std::string& than) const {
+        const auto live = TRY(read_cluster(env_));
+        for (const site::Node& node : topology_.nodes) {
+            const site::NodeState* state = live.state.node(node.name);
+            if (node.name != than && node.compute && state != nullptr && state->online) {
+                return node.name;
+            }
+        }
+        return fail(ErrorKind::conflict, "no compute node is online");
     }
 
     Status move(const std::string& device, const std::string& destination, std::int64_t bytes) {
@@ -281,10 +321,14 @@ private:
             };
             TRY(edit_topology(env_, keeping_hosts(env_, edit)).map([](const EditedTopology&) {}));
         }
+        if (TRY(host_if_running()).empty()) {
+            return move_stopped(plan);
+        }
         plan.slice = TRY(device != firmware_state::device ? slice_for(to, bytes) : 0);
         const site::DomainDisk from = TRY(site::choose_disk(topology_, domain_, device));
         BlockCopy copy(env_, domain_, from, to, bytes);
         TRY(copy.prepare());
+        TRY(plan.slice > 0 ? erase_after(env_, bytes, to) : Status());
         TRY(driver_of(to.lun).begin_copy(env_, to, bytes));
         plan.host = TRY(find_host());
         // It outlives this process, should that be killed.
@@ -364,13 +408,8 @@ private:
     /// Another node, that ends the switch should this one die. Best the guest's HOST: it needs no
     /// ssh to give a move up.
     Result<Session> stand_by(const std::string& host) const {
-        const auto live = TRY(read_cluster(env_));
-        const auto other = std::ranges::find_if(topology_.nodes, [&](const site::Node& node) {
-            const site::NodeState* state = live.state.node(node.name);
-            return node.name != host && node.compute && state != nullptr && state->online;
-        });
-        const bool beside = host == env_.node && other != topology_.nodes.end();
-        Session session = TRY(env_.remote.open_session(beside ? other->name : host));
+        Session session = TRY(env_.remote.open_session(
+            host == env_.node ? other_compute_node(host).value_or(host) : host));
         TRY(session.defer({"twinsite", "stand-by-disk-move", "--", name_}, head_start));
         return session;
     }

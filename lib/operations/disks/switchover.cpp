@@ -211,6 +211,11 @@ Status Switchover::begin(const site::Xml& disk, BlockCopy& copy) {
     return session_.execute(DomainCommands(domain_).pivot(move_.device));
 }
 
+Status Switchover::begin_stopped() {
+    TRY(enter(Phase::switching));
+    return enter(Phase::switched);
+}
+
 /// Without a block job the guest's disk can no longer change.
 Result<Guest> Switchover::end_copy() {
     Status cancelled;

@@ -39,6 +39,8 @@ public:
     /// Pauses the guest, lets COPY catch up, and gives the guest the new disk.
     /// DISK: its <disk>.
     Status begin(const site::Xml& disk, BlockCopy& copy);
+    /// The same for a stopped VM, whose disk has been copied.
+    Status begin_stopped();
     /// Returns a sentence: which disk counts. Afterwards the VM has no mark, unless it is an error.
     Result<std::string> end();
 

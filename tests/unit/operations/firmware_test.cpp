@@ -214,6 +214,8 @@ TEST(FirmwareVolumes, it_follows_the_disk_to_the_other_site) {
     hosts.put("h1", hosts.env.topology_file, blue(read_topology_text(hosts.env).value()).value());
     ASSERT_FALSE(hosts.execute(make_operation("deploy", DeployRequest())).error);
     hosts.cluster.state.resources["mirror_blue"].running = {{"h1", true}, {"h2", false}};
+    std::ofstream(hosts.env.root / "3") << std::string(4 << 20, '\0'); // blue/web
+    create_symlink(hosts.env.root / "3", hosts.env.root / "b");        // its replicas
     hosts.start_uefi_guest();
     EXPECT_THAT(plan(hosts.env, MoveDiskRequest{"web", "blue"}).value().summary,
                 HasSubstr("remains on red/v0 and red/v1"));
