@@ -42,10 +42,9 @@ void add_remove_command(Command& parent, const char* help) {
     auto& request = remove.runs<Request>();
     remove.options = {{"NAME", &request.name, "Name in the topology", true},
                       {"--confirm", &request.confirm, "Repeat the name to confirm", true}};
-    if (parent.name != "vm") {
-        remove.options.push_back(
-            {"--delete-data", &request.delete_data, "Delete its logical volumes, too"});
-    }
+    remove.options.push_back({"--delete-data", &request.delete_data,
+                              parent.name == "vm" ? "Delete its own disks, snapshots and files, too"
+                                                  : "Delete its logical volumes, too"});
 }
 
 void add_grow_command(Command& parent, const char* help) {
@@ -248,8 +247,8 @@ void add_vm_commands(Command& vm) {
                    excluding({"NAME"}, {"--all", &fixed.all, "Correct every VM"}),
                    {"--vm-config-dir", &fixed.vm_config_dir,
                     "Correct the files NAME.xml in this directory, without contacting any node"}};
-    add_remove_command<operations::RemoveVmRequest>(
-        vm, "Shut down and remove a VM, but keep its disks");
+    add_remove_command<operations::RemoveVmRequest>(vm,
+                                                    "Shut down and remove a VM; its data is kept");
 }
 
 } // namespace

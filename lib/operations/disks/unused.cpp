@@ -45,7 +45,8 @@ std::string place_within(const Subject& subject, const std::vector<site::DomainD
     return found == disks.end() ? "" : found->place;
 }
 
-Status check_no_domain_uses(Session& host, const site::Topology& topology, const Subject& subject) {
+Status check_no_domain_uses(Session& host, const site::Topology& topology, const Subject& subject,
+                            bool users_may_run = false) {
     const auto names = TRY(active_domain_names(host, topology.xen()));
     const bool has_datastore = std::ranges::any_of(
         subject.disks, [](const auto& disk) { return holds_image_files(disk.lun); });
@@ -58,7 +59,8 @@ Status check_no_domain_uses(Session& host, const site::Topology& topology, const
             return fail(domain.error());
         }
         // The cluster reports the subject's VMs as stopped; only a domain ID contradicts that.
-        if (!domain->has("id") && std::ranges::any_of(subject.users, [&](const auto& user) {
+        if ((users_may_run || !domain->has("id")) &&
+            std::ranges::any_of(subject.users, [&](const auto& user) {
                 return user.domain.child("name")->text == name;
             })) {
             continue;
@@ -227,6 +229,16 @@ Status prove_stopped(NodeSessions& nodes, const site::Topology& topology, const 
         }
     }
     return check_idle_everywhere(nodes, topology, live.cib, subject);
+}
+
+Status prove_only_user(Environment& env, const site::Topology& topology, const Subject& subject) {
+    NodeSessions nodes(env);
+    for (const site::Node& node : topology.nodes) {
+        if (Session* host = TRY(node.compute ? nodes.unless_down(node.name) : nullptr)) {
+            TRY(check_no_domain_uses(*host, topology, subject, true));
+        }
+    }
+    return {};
 }
 
 Status prove_ours(Environment& env, const std::vector<NamedDisk>& disks) {

@@ -1,5 +1,6 @@
 // Removes a VM, a LUN or a volume permanently.
 #include "lib/operations/provision/stages.hpp"
+#include "lib/operations/provision/vm_belongings.hpp"
 #include "lib/operations/storage/driver.hpp"
 
 #include <twinsite/base/text.hpp>
@@ -167,12 +168,32 @@ Result<Plan> plan(Environment& env, const RemoveVmRequest& request) {
     TRY(or_bad_request(check_confirmation({request.name}, {request.confirm})));
     const site::Topology topology = TRY(load_topology(env));
     if (is_continued(env, !find_vm(topology, request.name))) {
-        return finish_removal(env);
+        Plan rest;
+        // A volume may be half removed, so the DRBD files follow only after that.
+        if (const auto saved = VmBelongings::saved_in(env.checkpoint); !saved.files.empty()) {
+            rest.add({.name = "copy the topology to all nodes",
+                      .run = [&env] { return distribute_topology(env); }});
+            rest.append(plan_vm_deletion(env, request.name, saved));
+        }
+        rest.append(finish_removal(env));
+        return rest;
     }
-    if (const auto vm = find_vm(topology, request.name); !vm) {
+    const auto vm = find_vm(topology, request.name);
+    if (!vm) {
         return fail(ErrorKind::not_found, vm.error().message);
     }
-    return plan_removal(env, topology, keeping_hosts(env, removing_vm(topology, request.name)));
+    const Edit edit = keeping_hosts(env, removing_vm(topology, request.name));
+    if (!request.delete_data) {
+        return plan_removal(env, topology, edit);
+    }
+    const VmBelongings belongings = TRY(belongings_of(env, topology, **vm));
+    Plan steps = TRY(plan_removal(env, topology, edit));
+    Step& first = steps.steps.front();
+    first.run = [&env, belongings, run = first.run] {
+        return belongings.save(env.checkpoint).and_then(run);
+    };
+    steps.append(plan_vm_deletion(env, request.name, belongings));
+    return steps;
 }
 
 Result<Plan> plan(Environment& env, const RemoveLunRequest& request) {

@@ -16,6 +16,9 @@ Status prove_unused(Environment& env, const site::Topology& topology,
 /// For the disks of SUBJECT, which may belong to its own VMs provided that these are stopped.
 Status prove_stopped(NodeSessions& nodes, const site::Topology& topology, const Subject& subject);
 
+/// Error conflict: a guest other than those of SUBJECT has one of its disks open.
+Status prove_only_user(Environment& env, const site::Topology& topology, const Subject& subject);
+
 /// Error conflict: a logical volume behind DISKS is neither a replica nor twinsite's creation, or
 /// deleting it would also delete a snapshot that is not ours.
 Status prove_ours(Environment& env, const std::vector<NamedDisk>& disks);
