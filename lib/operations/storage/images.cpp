@@ -152,6 +152,7 @@ Result<Plan> plan_new_image(Environment& env, const NamedDisk& image, std::int64
                             const std::function<Status(const NamedDisk&)>& fill) {
     Plan result;
     if (!TRY(image_allocation(env, image))) {
+        TRY(check_datastore_room(env, image, 0));
         result.add(
             {.node = env.node,
              .name = fmt::format("create image {} of {}", name_of(image), in_mib(bytes)),
