@@ -170,6 +170,29 @@ TEST_F(Backups, an_increment_reads_what_changed_and_everything_when_in_doubt) {
     EXPECT_EQ(run("lvs --noheadings --select origin=red | wc -l"), "1\n");
 }
 
+/// The volume has 75% of the pool, as in a new cluster, so its old and new data do not both fit.
+TEST_F(Backups, a_base_is_dropped_before_a_write_fails) {
+    mirror_on("-T -L 40m -V 30m vg0/thin");
+    write("/dev/drbd1", 29);
+    expect("start", 0);
+    run(backup);
+    Pair::agent("monitor");
+    ASSERT_TRUE(has_snapshots()) << "the base stays while the pool has room";
+    run("rm -f /root/written; (dd if=/dev/urandom of=/dev/drbd1 bs=1M count=29 oflag=direct; "
+        "echo $? >/root/written) >/dev/null 2>&1 & true");
+    EXPECT_TRUE(eventually([] { return run("lvs vg0/thin").find("100.00") != std::string::npos; }));
+    EXPECT_TRUE(eventually(
+        [] {
+            Pair::agent("monitor");
+            return sh("cat /root/written").out == "0\n";
+        },
+        Milliseconds(100000)));
+    EXPECT_FALSE(has_snapshots());
+    EXPECT_THAT(Pair::state(), HasSubstr("ds:UpToDate/UpToDate"));
+    run(backup + " --no-base");
+    EXPECT_EQ(run(restore + " --to - --yes 2>/dev/null | md5sum"), sum("/dev/drbd1"));
+}
+
 /// The recipes of docs/admin/backup.md.
 TEST_F(Backups, a_single_file_comes_back_from_restic) {
     on_thin_pool();

@@ -4,10 +4,13 @@
 #include <twinsite/backup/snapshot.hpp>
 #include <twinsite/deploy/disk_preparation.hpp>
 #include <twinsite/deploy/lvm_filter.hpp>
+#include <twinsite/deploy/thin_pool.hpp>
 #include <twinsite/site/backup_schedule.hpp>
 
 #include <fmt/format.h>
 #include <gtest/gtest.h>
+
+#include <algorithm>
 
 namespace twinsite::deploy {
 namespace {
@@ -65,6 +68,46 @@ TEST(LvmSpace, volumes_take_whole_extents) {
     EXPECT_FALSE(Lvm("LVM2_VG_NAME=empty|LVM2_VG_FREE=4096").check_allocation("empty", {one_mib}));
 }
 
+std::string snapshot_line(const std::string& name) {
+    return lvs_line("red+" + name, 68,
+                    "LVM2_SEGTYPE=thin|LVM2_POOL_LV=thin|LVM2_LV_ATTR=Vri-aotz--|LVM2_ORIGIN=red|"
+                    "LVM2_DATA_PERCENT=25.00|LVM2_LV_TAGS=twinsite.finished,twinsite.of=vm:web,"
+                    "twinsite.volume=red,twinsite.bytes=1,twinsite.time=1,twinsite.name=" +
+                        name);
+}
+
+TEST(ThinPools, volumes_count_in_full_and_only_the_snapshots_of_users_count) {
+    const auto fits = [](const std::string& more, std::int64_t percent, Commitment added) {
+        const Lvm lvm(pool_line("1.00") + thin_line("red") + more);
+        return check_commitment(lvm, "vg0/thin", percent, added).has_value();
+    };
+    EXPECT_TRUE(fits("", 75, {.volumes = 6 * one_mib}));
+    EXPECT_FALSE(fits("", 75, {.volumes = 8 * one_mib}));
+    EXPECT_TRUE(fits("", 200, {.volumes = 128 * one_mib}));
+    EXPECT_TRUE(fits("", 0, {.volumes = 1024 * one_mib}));
+    EXPECT_TRUE(fits("", 75, {.snapshots = 17 * one_mib}));
+    EXPECT_FALSE(fits(snapshot_line("monday"), 75, {.snapshots = 17 * one_mib}));
+    EXPECT_TRUE(fits(snapshot_line("_base-1"), 75, {.snapshots = 17 * one_mib}));
+}
+
+TEST(ThinPools, bases_go_first_and_the_snapshots_of_users_stay) {
+    const auto dropped = [](const std::string& usage) {
+        const Lvm lvm(pool_line(usage) + thin_line("red") + snapshot_line("monday") +
+                      snapshot_line("_temporary") + snapshot_line("_base-1"));
+        std::vector<std::string> names;
+        for (const backup::Snapshot& each : backup::snapshots_to_drop("n", lvm, "/dev/vg0/red")) {
+            names.push_back(each.name);
+        }
+        return names;
+    };
+    using Names = std::vector<std::string>;
+    EXPECT_EQ(dropped("79.90"), Names());
+    EXPECT_EQ(dropped(""), Names()) << "unknown is not full";
+    EXPECT_EQ(dropped("80.00"), Names{"_base-1"});
+    EXPECT_EQ(dropped("1.00|LVM2_METADATA_PERCENT=85.00"), Names{"_base-1"});
+    EXPECT_EQ(dropped("100.00"), (Names{"_base-1", "_temporary"}));
+}
+
 TEST(SnapshotTags, a_newer_version_is_listed_but_not_used) {
     const auto found = backup::snapshots_in(
         "n", lvs_line("s", 8, "LVM2_LV_TAGS=twinsite.of=vm:web,twinsite.version=2"));
@@ -111,6 +154,37 @@ TEST_F(StorageRules, data_without_a_signature_is_erased_only_if_the_disk_is_name
     EXPECT_EQ(action(), Preparation::demand_zeros);
     survey.named = {"rz1-a:/dev/vg0/red"};
     EXPECT_EQ(action(), Preparation::clear_start);
+}
+
+TEST_F(StorageRules, a_kept_volume_is_erased_only_if_all_its_replicas_are_named) {
+    survey.joining = {volume().device};
+    for (auto& [node, report] : survey.reports) {
+        report.disks.front().blank = false;
+        report.disks.front().holds = {"drbd"};
+    }
+    const Preparation reattach = action();
+    survey.named = {"rz1-a:/dev/vg0/red"};
+    EXPECT_EQ(action(), reattach);
+    survey.named.insert("rz2-a:/dev/vg0/red");
+    EXPECT_EQ(action(), Preparation::zero);
+}
+
+TEST_F(StorageRules, a_new_pool_fits_its_group_and_is_created_once) {
+    for (site::Node& node : topology.nodes) {
+        survey.reports[node.name].inventory.pools = {{.name = "vg0", .free_mib = 1 << 20}};
+        survey.lvm[node.name] = Lvm("LVM2_VG_NAME=vg0|LVM2_VG_FREE=1099511627776");
+    }
+    topology = with_thin_pools(topology, survey.reports);
+    EXPECT_EQ(topology.node("rz1-a")->pool, "vg0/twinsite");
+    EXPECT_EQ(topology.policy.thin_commit_percent, 75);
+    disk().missing = true;
+    const auto steps = plan_thin_pools(topology, survey).value();
+    ASSERT_EQ(steps.size(), 1U);
+    EXPECT_EQ(steps.front().node, "rz1-a");
+    EXPECT_EQ(std::ranges::count(steps.front().program.argv, "--size=992248m"), 1);
+    EXPECT_TRUE(plan_thin_pools(topology, survey).value().empty());
+    survey.lvm["rz1-a"] = Lvm(lvs_line("twinsite", 8));
+    EXPECT_FALSE(plan_thin_pools(topology, survey)) << "another volume has its name";
 }
 
 TEST_F(StorageRules, the_host_does_not_scan_the_disks_of_guests) {
