@@ -235,11 +235,13 @@ Result<Plan> plan(Environment& env, const RestoreRequest& request) {
     } else {
         const Subject subject = TRY(find_subject(work->topology, request.subject));
         TRY(work->storage.overwrite(subject, work->images, false));
+        write.run = [=] { return work->storage.overwrite(subject, work->images, true); };
+    }
+    if (request.to.empty() || (!request.to_files() && !request.skip_damaged)) {
         steps.add({.node = env.node,
                    .name = "verify the backup before anything is overwritten",
                    .effect = Effect::none,
                    .run = [work] { return work->store.verify(work->manifest); }});
-        write.run = [=] { return work->storage.overwrite(subject, work->images, true); };
     }
     steps.add(std::move(write));
     return steps;
