@@ -42,7 +42,7 @@ def image():
 def backed_up(world):
     """Returns the largest file of the backup."""
     Path("backups").mkdir()
-    world.must("backup", "web", "--to", "/work/backups")
+    world.must("backup", "web", "--to", "/scratch/backups")
     return str(max((path for path in Path("backups").rglob("*") if path.is_file()), key=lambda path: path.stat().st_size))
 
 
@@ -187,13 +187,13 @@ def rollback(world):
 def restore(world):
     disk, source = world.disk("web"), backed_up(world)
     world.write(disk, sample(5))
-    return Case(["restore", "web", "--from", "/work/backups"], {disk: sample(1)}, destroys=disk, source=source)
+    return Case(["restore", "web", "--from", "/scratch/backups"], {disk: sample(1)}, destroys=disk, source=source)
 
 
 @command("restore --to an existing disk")
 def restore_over(world):
     disk, source = world.disk("spare"), backed_up(world)
-    return Case(["restore", "web", "--from", "/work/backups", "--to", disk], {disk: sample(1)}, destroys=disk, source=source)
+    return Case(["restore", "web", "--from", "/scratch/backups", "--to", disk], {disk: sample(1)}, destroys=disk, source=source)
 
 
 @contextmanager

@@ -20,7 +20,7 @@ NODES = [FIRST, "rz2-a"]
 MIB = 1 << 20
 TOPOLOGY = Path("/etc/twinsite/topology.json")
 IQN = "iqn.2026-11.com.example:"
-LAUNCHER = "#!/usr/bin/python3 -IS\nimport sys; sys.path.append('/work'); import programs; programs.main()\n"
+LAUNCHER = "#!/usr/bin/python3 -IS\nimport sys; sys.path.append('/scratch'); import programs; programs.main()\n"
 PER_NODE = ["/etc/twinsite", "/etc/drbd.d", "/etc/corosync", "/etc/multipath", "/var/lib/twinsite", "/dev/vg0", "/run"]
 
 
@@ -67,16 +67,16 @@ class World:
     def lay_out_root(self):
         run("hostname", FIRST)
         of_nodes = [f"/{top}/{node}" for top in ("lvm", "state") for node in NODES]
-        for directory in ["/programs", "/devices", "/work", "/etc/twinsite/vm", *of_nodes]:
+        for directory in ["/programs", "/devices", "/scratch", "/etc/twinsite/vm", *of_nodes]:
             os.makedirs(directory)
-        py_compile.compile(programs.__file__, "/work/programs.pyc")  # it is started hundreds of times
+        py_compile.compile(programs.__file__, "/scratch/programs.pyc")  # it is started hundreds of times
         Path("/programs/any").write_text(LAUNCHER)
         Path("/programs/any").chmod(0o755)
         for name in programs.NAMES:
             os.symlink("any", f"/programs/{name}")
         run("install", "-D", "/bin/true", "/usr/lib/ocf/resource.d/twinsite/nfs-mount")  # a deployment looks for it
         os.environ |= {"PATH": "/programs:" + os.environ["PATH"], "CIB_file": "/cib.xml"}
-        os.chdir("/work")
+        os.chdir("/scratch")
         run("mount", "-t", "tmpfs", "devices", "/devices")  # those of the machine stay as they are
         run("cp", "-a", *(f"/dev/{name}" for name in ("null", "zero", "random", "urandom", "loop-control", "fuse")), "/devices")
         for number in range(256):
