@@ -5,11 +5,14 @@
 #include <twinsite/base/firmware_state.hpp>
 #include <twinsite/firmware/swtpm.hpp>
 #include <twinsite/log/log.hpp>
+#include <twinsite/process/background.hpp>
+#include <twinsite/process/background_service.hpp>
 #include <twinsite/process/command.hpp>
 #include <twinsite/xml/document.hpp>
 
 #include <fcntl.h>
 #include <fmt/format.h>
+#include <linux/capability.h>
 #include <poll.h>
 #include <sys/mount.h>
 #include <sys/stat.h>
@@ -61,24 +64,19 @@ Result<firmware::State> load_with_retries(const Attachment& attachment) {
     return state;
 }
 
-void detach_from_libvirt() {
-    ::setsid();
-    const FileDescriptor null(::open("/dev/null", O_RDWR | O_CLOEXEC));
-    for (const int stream : {STDIN_FILENO, STDOUT_FILENO, STDERR_FILENO}) {
-        ::dup2(null.get(), stream); // libvirt waits for the end of a hook's output
-    }
+void prepare_server() {
     std::signal(SIGPIPE, SIG_IGN);
     static_cast<void>(write_attribute("/proc/self/oom_score_adj", "-1000"));
     // Detect a failed target as quickly as qemu does.
-    ::setenv("LIBISCSI_TCP_USER_TIMEOUT", "2000", 0);
+    ::setenv("LIBISCSI_TCP_USER_TIMEOUT", "5000", 0);
     ::setenv("LIBISCSI_TCP_KEEPIDLE", "2", 0);
     ::setenv("LIBISCSI_TCP_KEEPINTVL", "1", 0);
 }
 
 [[noreturn]] void run_server(const Attachment& attachment, FileDescriptor parent) {
-    detach_from_libvirt();
-    const log::Session session(
-        {.name = firmware_state::program, .use_stderr = false, .use_syslog = true});
+    prepare_server();
+    const process::BackgroundService service(firmware_state::program,
+                                             {CAP_SYS_ADMIN, CAP_DAC_OVERRIDE}); // for the mount
     const auto reply = [&](std::string_view text) {
         if (parent.valid() && ::write(parent.get(), text.data(), text.size()) < 0) {
             std::_Exit(EXIT_FAILURE);
@@ -108,16 +106,10 @@ Status start_server(const Attachment& attachment) {
     if (::pipe2(ends.data(), O_CLOEXEC) != 0) {
         return fail(error_from_errno(errno, "pipe"));
     }
-    FileDescriptor reading(ends[0]);
+    const FileDescriptor reading(ends[0]);
     FileDescriptor writing(ends[1]);
-    const pid_t server = ::fork();
-    if (server < 0) {
-        return fail(error_from_errno(errno, "fork"));
-    }
-    if (server == 0) {
-        reading.reset();
-        run_server(attachment, std::move(writing));
-    }
+    const pid_t server = TRY(process::fork_background(
+        {lock.get(), writing.get()}, [&] { run_server(attachment, std::move(writing)); }));
     writing.reset();
     pollfd waiting{reading.get(), POLLIN, 0};
     std::array<char, 1024> reply{};

@@ -9,6 +9,7 @@
 #include <sys/types.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <cerrno>
 #include <climits>
 #include <csignal>
@@ -20,12 +21,15 @@ namespace twinsite::process {
 
 namespace {
 
-void close_all_but(int kept) {
-    if (kept > STDERR_FILENO + 1) {
-        ::close_range(STDERR_FILENO + 1, static_cast<unsigned>(kept) - 1, 0);
+void close_all_but(const std::set<int>& kept) {
+    int next = STDERR_FILENO + 1;
+    for (const int descriptor : kept) {
+        if (descriptor > next) {
+            ::close_range(static_cast<unsigned>(next), static_cast<unsigned>(descriptor) - 1, 0);
+        }
+        next = std::max(next, descriptor + 1);
     }
-    ::close_range(kept > STDERR_FILENO ? static_cast<unsigned>(kept) + 1 : STDERR_FILENO + 1,
-                  UINT_MAX, 0);
+    ::close_range(static_cast<unsigned>(next), UINT_MAX, 0);
 }
 
 /// Whoever waits for the end of our output must not wait for the background.
@@ -50,16 +54,20 @@ void reset_signals() {
 } // namespace
 
 Status run_in_background(const FileDescriptor& kept, const std::function<void()>& work) {
+    return fork_background({kept.get()}, work).map([](pid_t) {});
+}
+
+Result<pid_t> fork_background(const std::set<int>& kept, const std::function<void()>& work) {
     const pid_t child = ::fork();
     if (child < 0) {
         return fail(error_from_errno(errno, "starting a background process"));
     }
     if (child > 0) {
-        return {};
+        return child;
     }
     ::setsid();
     detach_streams();
-    close_all_but(kept.get());
+    close_all_but(kept);
     reset_signals();
     static_cast<void>(::chdir("/") == 0);
     try {

@@ -10,6 +10,7 @@
 #include <filesystem>
 #include <functional>
 #include <optional>
+#include <set>
 
 namespace twinsite::process {
 
@@ -49,5 +50,7 @@ private:
 /// signals at their defaults, and of the open files only KEPT. It starts no program. Not for a
 /// process with threads.
 Status run_in_background(const FileDescriptor& kept, const std::function<void()>& work);
+/// The same with several open files. Returns the process id.
+Result<pid_t> fork_background(const std::set<int>& kept, const std::function<void()>& work);
 
 } // namespace twinsite::process
