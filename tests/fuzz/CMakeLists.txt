@@ -4,7 +4,8 @@
 file(GLOB sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/*.cpp)
 list(REMOVE_ITEM sources ${CMAKE_CURRENT_SOURCE_DIR}/replay_test.cpp)
 find_package(LibXml2 REQUIRED) # for private headers
-set(parts twinsite_block twinsite_cluster twinsite_config twinsite_daemon_service twinsite_fencing twinsite_hypervisor twinsite_iscsi_target_agent
+set(parts twinsite_backup twinsite_firmware_record twinsite_grant_service
+          twinsite_block twinsite_cluster twinsite_config twinsite_daemon_service twinsite_fencing twinsite_hypervisor twinsite_iscsi_target_agent
           twinsite_mirror_agent twinsite_mirror_handler twinsite_network twinsite_ocf twinsite_power
           twinsite_site twinsite_target twinsite_vip twinsite_vm_agent twinsite_vmware twinsite_witness LibXml2::LibXml2)
 set(models TWINSITE_FUZZ_MODELS="${PROJECT_SOURCE_DIR}/fencing/netpdu/models")
@@ -21,6 +22,9 @@ set(parts_import twinsite_cluster twinsite_site)
 set(parts_vmware twinsite_cluster twinsite_vmware)
 set(parts_pdu twinsite_power)
 set(parts_witness twinsite_witness)
+set(parts_grant twinsite_grant_service)
+set(parts_firmware twinsite_firmware_record)
+set(parts_backup twinsite_backup)
 set(parts_domain_xml twinsite_hypervisor LibXml2::LibXml2)
 
 if(TWINSITE_FUZZ)
