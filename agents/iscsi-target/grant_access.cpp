@@ -125,11 +125,11 @@ target::AccessList access_list(const target::Specification& wanted, const grant:
             Permission& permission = access[to_lower(initiator)][lun.number];
             permission = writes && !lun.read_only ? Permission::write : permission;
         };
+        if (!policy.luns.contains(lun.number)) {
+            continue; // the grant volume lists the names that may write
+        }
         if (!reader.empty()) {
             admit(reader, false);
-        }
-        if (!policy.luns.contains(lun.number)) {
-            continue;
         }
         for (const grant::Grant& held : record.grants) {
             if (held.claim.lun == lun.number) {

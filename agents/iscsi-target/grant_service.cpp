@@ -2,14 +2,18 @@
 
 #include "agents/iscsi-target/settings.hpp"
 
+#include <twinsite/block/errors.hpp>
+#include <twinsite/block/facts.hpp>
 #include <twinsite/grant/follower.hpp>
 #include <twinsite/grant/server.hpp>
 #include <twinsite/log/log.hpp>
+#include <twinsite/mirror/service.hpp>
+#include <twinsite/process/background_service.hpp>
 #include <twinsite/target/alua.hpp>
 #include <twinsite/target/lio_access.hpp>
 
 #include <fmt/format.h>
-#include <syslog.h>
+#include <linux/capability.h>
 
 #include <algorithm>
 #include <set>
@@ -49,9 +53,9 @@ Result<std::vector<FileDescriptor>> listen_at_portals(const target::Specificatio
 
 void run_grant_service(const target::Specification& wanted, const GrantSettings& settings,
                        target::ConfigTree& tree, Clock& clock, bool standby) {
-    ::closelog(); // its descriptor is closed, and the number is about to be reused
-    const log::Session session(
-        {.name = fmt::format("grants({})", wanted.iqn), .use_stderr = false, .use_syslog = true});
+    // LIO requires CAP_SYS_ADMIN for the CHAP attributes of an ACL.
+    const process::BackgroundService service(fmt::format("grants({})", wanted.iqn),
+                                             {CAP_SYS_ADMIN, CAP_NET_BIND_SERVICE});
     const auto listeners = listen_at_portals(wanted, settings.port);
     if (!listeners) {
         log::error("{}", listeners.error().message);
@@ -92,6 +96,21 @@ Result<grant::Reply> in_role(Result<grant::Reply> reply, bool standby) {
         return grant::Reply{};
     }
     return reply;
+}
+
+/// The mirror moves the LUN to a node whose service works. A timeout proves nothing about this
+/// node, because the service also waits while the mirror suspends I/O.
+void tell_mirror(const GrantSettings& settings, const Result<grant::Reply>& reply) {
+    const auto number = block::device_number(settings.device);
+    if (!number) {
+        return;
+    }
+    const mirror::GrantFault fault(block::warning_folder, *number);
+    if (reply) {
+        fault.clear();
+    } else if (reply.error().kind != ErrorKind::timeout) {
+        fault.report(grant::read_key(settings.key_file) ? "" : settings.key_file);
+    }
 }
 
 } // namespace
@@ -138,11 +157,8 @@ Status GrantService::restart(const target::Specification& wanted, const GrantSet
     return process_.begin([&] { run_grant_service(wanted, settings, tree_, clock_, standby); });
 }
 
-Status GrantService::keep_running(const target::Specification& wanted) const {
-    const auto settings = TRY(grant_settings_of(request_.values, wanted));
-    if (!settings.enabled()) {
-        return {};
-    }
+Result<grant::Reply> GrantService::probe(const target::Specification& wanted,
+                                         const GrantSettings& settings) const {
     grant::NetworkClient client(clock_, settings.key_file);
     // Linux connects a wildcard address to the loopback address.
     const auto endpoint = endpoint_at(wanted.portals, wanted.iqn, settings.port);
@@ -156,15 +172,23 @@ Status GrantService::keep_running(const target::Specification& wanted) const {
         reply = in_role(client.ask(endpoint, request, Deadline::after(clock_, timeout)), standby);
     }
     if (is_silence(reply)) {
-        if (const auto started = restart(wanted, settings, standby); !started) {
-            return fail(started.error().in("grant service"));
-        }
+        TRY(restart(wanted, settings, standby));
         const Deadline deadline = Deadline::after(clock_, timeout);
         poll_until(clock_, deadline, service_poll_interval, [&] {
             reply = in_role(client.ask(endpoint, {grant::Verb::list}, deadline), standby);
             return !is_silence(reply);
         });
     }
+    return reply;
+}
+
+Status GrantService::keep_running(const target::Specification& wanted) const {
+    const auto settings = TRY(grant_settings_of(request_.values, wanted));
+    if (!settings.enabled()) {
+        return {};
+    }
+    const auto reply = probe(wanted, settings);
+    tell_mirror(settings, reply);
     if (!reply) {
         return fail(reply.error().in("grant service"));
     }
@@ -201,6 +225,9 @@ target::Specification GrantService::as_reader(target::Specification wanted) cons
     if (const auto settings = grant_settings_of(request_.values, wanted);
         settings && wanted.access) {
         wanted.initiators = {{.name = reader_of(*settings, wanted.iqn)}};
+        std::erase_if(wanted.luns, [&](const target::Lun& lun) {
+            return !settings->policy.luns.contains(lun.number);
+        });
     }
     return wanted;
 }

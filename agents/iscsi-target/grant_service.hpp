@@ -1,9 +1,10 @@
 // The background process that issues a target's grants. Guest I/O does not depend on it, so its
-// failures degrade the target but never restart it.
+// failures degrade the target but never restart it. They are reported to the mirror below.
 #pragma once
 
 #include "agents/iscsi-target/grant_access.hpp"
 
+#include <twinsite/grant/client.hpp>
 #include <twinsite/process/background.hpp>
 
 #include <filesystem>
@@ -33,6 +34,9 @@ public:
     [[nodiscard]] target::Specification as_reader(target::Specification wanted) const;
 
 private:
+    /// The answer of the service, which is started first if necessary.
+    [[nodiscard]] Result<grant::Reply> probe(const target::Specification& wanted,
+                                             const GrantSettings& settings) const;
     Status restart(const target::Specification& wanted, const GrantSettings& settings,
                    bool standby) const;
 

@@ -5,11 +5,14 @@
 #include "agents/iscsi-target/target_agent.hpp"
 #include "agents/iscsi-target/worker.hpp"
 
+#include <twinsite/base/service_addresses.hpp>
 #include <twinsite/block/holders.hpp>
 #include <twinsite/log/log.hpp>
+#include <twinsite/mirror/stop_guard.hpp>
 #include <twinsite/process/service.hpp>
 #include <twinsite/target/alua.hpp>
 #include <twinsite/target/lio.hpp>
+#include <twinsite/target/silence.hpp>
 #include <twinsite/target/tgt.hpp>
 
 #include <algorithm>
@@ -121,7 +124,7 @@ ocf::Outcome look(Assembly& assembly, ocf::Outcome (TargetAgent::*action)()) {
     return (agent.*action)();
 }
 
-/// A node that has lost all fabrics must not keep the active role.
+/// A node that has lost all fabrics must not keep the active role, unless its mirror decides that.
 Status check_links(Assembly& assembly) {
     const ocf::Request& request = assembly.request;
     if (request.values.text("alua_role") != "active" ||
@@ -129,6 +132,11 @@ Status check_links(Assembly& assembly) {
         return {};
     }
     const auto portals = TRY(iscsi_target::local_specification(request)).portals;
+    if (std::ranges::any_of(portals, [](const target::Portal& portal) {
+            return service_addresses::is_watched(portal.address);
+        })) {
+        return {};
+    }
     const Deadline patience = request.deadline.within(assembly.clock, Milliseconds(3000));
     const bool connected = poll_until(assembly.clock, patience, Milliseconds(100), [&] {
         const auto addresses = iscsi_target::connected_addresses();
@@ -176,14 +184,31 @@ ocf::Outcome monitor_alua(Assembly& assembly) {
     return outcome;
 }
 
+/// Empty if the parameter is invalid.
+std::vector<std::string> lun_paths(const ocf::Request& request) {
+    const auto luns =
+        target::parse_luns(request.values.text("luns")).value_or(std::vector<target::Lun>());
+    std::vector<std::string> paths(luns.size());
+    std::ranges::transform(luns, paths.begin(), &target::Lun::path);
+    return paths;
+}
+
 ocf::Outcome monitor(Assembly& assembly) {
-    if (const auto luns = target::parse_luns(assembly.request.values.text("luns"))) {
-        std::vector<std::string> paths(luns->size());
-        std::ranges::transform(*luns, paths.begin(), &target::Lun::path);
-        assembly.inspector.look_once_at(paths);
-    }
+    assembly.inspector.look_once_at(lun_paths(assembly.request));
     return &engine(assembly) == &assembly.alua ? monitor_alua(assembly)
                                                : look(assembly, &TargetAgent::monitor);
+}
+
+ocf::Outcome run_guarded_stop(Assembly& assembly, const WorkFiles& files) {
+    const ocf::Request& request = assembly.request;
+    const mirror::StopGuard guard(
+        lun_paths(request),
+        [&](process::CommandRunner& /*runner*/, const TimeLimit& limit) {
+            return target::silence_target(assembly.tree, request.values.text("iqn"), files.step(),
+                                          limit);
+        },
+        request.deadline);
+    return iscsi_target::run_worker(request, assembly.clock, assembly.runner, files);
 }
 
 /// Run ACTION in a second process, under the target's lock.
@@ -193,7 +218,10 @@ ocf::Outcome change(Assembly& assembly, ocf::Outcome (TargetAgent::*action)()) {
         return ocf::Outcome::of(files.error());
     }
     if (!iscsi_target::is_worker(assembly.request)) {
-        return iscsi_target::run_worker(assembly.request, assembly.clock, assembly.runner, *files);
+        return assembly.request.action == "stop"
+                   ? run_guarded_stop(assembly, *files)
+                   : iscsi_target::run_worker(assembly.request, assembly.clock, assembly.runner,
+                                              *files);
     }
     const auto lock = files->lock(assembly.clock, assembly.request.deadline);
     if (!lock) {

@@ -88,7 +88,7 @@ void ShownFacts::show(std::string_view fact, const std::string& value, UnixTime 
     std::error_code ignored;
     std::filesystem::create_directories(run_, ignored);
     // Noted before it is told, and again when it was: what may have been shown is withdrawn.
-    static_cast<void>(replace_file(note(fact), "told?\n"));
+    static_cast<void>(write_note(note(fact), "told?\n")); // creates it even if /run is full
     const auto told =
         attrd::NodeAttribute(attribute(fact), runner_).set(value, deadline.within(clock_, timeout));
     if (!told) {

@@ -70,9 +70,10 @@ public:
     /// It no longer holds. Costs nothing when it was not shown.
     void withdraw(std::string_view fact, const Deadline& deadline) const;
 
+    [[nodiscard]] std::string attribute(std::string_view fact) const;
+
 private:
     [[nodiscard]] std::filesystem::path note(std::string_view fact) const;
-    [[nodiscard]] std::string attribute(std::string_view fact) const;
 
     std::string resource_;
     std::filesystem::path run_;

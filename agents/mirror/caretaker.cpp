@@ -178,7 +178,8 @@ LocalCaretaker::LocalCaretaker(std::string resource, Folders folders, LocalRepli
     , split_watch_(resource_, folders_, runner, clock)
     , facts_(resource_, folders_.run, runner, clock)
     , arbitration_(resource_, folders_, clock)
-    , failback_(resource_, folders_, plan_.failback, runner) {}
+    , failback_(resource_, folders_, plan_.failback, runner)
+    , service_(resource_, folders_, plan_.service, runner, clock) {}
 
 void LocalCaretaker::remember(const std::function<void(Memory&)>& change,
                               const Deadline& deadline) {
@@ -235,6 +236,7 @@ std::vector<std::string> LocalCaretaker::look_after(const Observation& seen, con
             {split_brain_warning(memory, seen, deadline),
              newer_format(loaded).empty() ? verify_warning(memory, seen, now, deadline) : ""});
     }
+    warnings.push_back(handshake_warning(seen, deadline));
     const std::string suspended = review_fencing(seen, resource_, folders_, runner_, now_(),
                                                  deadline.within(clock_, review_timeout));
     // Exit reasons are truncated, so the worst comes first.
@@ -449,6 +451,7 @@ std::string LocalCaretaker::missing_since_contact(const Observation& seen) const
 Status LocalCaretaker::prepare_promotion(const Observation& seen, bool forced,
                                          const Deadline& deadline) {
     TRY(arbitration_.report_role(Role::primary));
+    Handover(folders_.run, resource_).forget();
     if (!has_several_peers(seen)) {
         return {};
     }
@@ -465,8 +468,9 @@ Status LocalCaretaker::prepare_promotion(const Observation& seen, bool forced,
 
 void LocalCaretaker::delay_failback(const Observation& seen, bool started,
                                     const Deadline& deadline) {
-    if (const Status done = failback_.update(seen, started, read_link(folders_, resource_).mark,
-                                             now_(), deadline.within(clock_, 2 * timeout));
+    if (const Status done =
+            failback_.update(seen, started, read_link(folders_, resource_).mark, now_(),
+                             deadline.within(clock_, 2 * timeout), !service_.fault(seen).empty());
         !done) {
         log::warning("{}: cannot update the failback delay: {}", resource_, done.error().message);
     }
@@ -475,6 +479,7 @@ void LocalCaretaker::delay_failback(const Observation& seen, bool started,
 void LocalCaretaker::withdraw(const Deadline& deadline) {
     static_cast<void>(arbitration_.report_role(Role::secondary));
     split_watch_.withdraw(deadline);
+    service_.withdraw(deadline);
     for (const char* fact : {"behind", "pool", "verified", "version"}) {
         facts_.withdraw(fact, deadline);
     }

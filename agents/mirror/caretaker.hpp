@@ -6,6 +6,7 @@
 #include "agents/mirror/attributes.hpp"
 #include "agents/mirror/failback_delay.hpp"
 #include "agents/mirror/files.hpp"
+#include "agents/mirror/service_watch.hpp"
 #include "agents/mirror/split_watch.hpp"
 #include "agents/mirror/verify_plan.hpp"
 
@@ -18,6 +19,7 @@
 #include <filesystem>
 #include <functional>
 #include <string>
+#include <utility>
 #include <vector>
 
 namespace twinsite::mirror {
@@ -58,6 +60,14 @@ public:
     /// Before the score is published; see FailbackDelay. STARTED: the replica has just started.
     virtual void delay_failback(const Observation& /*seen*/, bool /*started*/,
                                 const Deadline& /*deadline*/) {}
+    /// NOW, with a lower score if this node cannot serve the LUN; see ServiceWatch.
+    virtual Assessment weigh(const Observation& /*seen*/, Assessment now,
+                             const Deadline& /*deadline*/) {
+        return now;
+    }
+    virtual void prepare_demotion(const Observation& /*seen*/, const Deadline& /*deadline*/) {}
+    /// The replica is unpromoted.
+    virtual void finish_demotion(const Deadline& /*deadline*/) {}
     /// What a copy with several peers has to see to before the kernel is told to promote it.
     /// FORCED: by an operator's word.
     virtual Status prepare_promotion(const Observation& /*seen*/, bool /*forced*/,
@@ -84,6 +94,7 @@ struct CarePlan {
     unsigned pool_alarm = 95;          ///< percent
     std::uint64_t most_behind_kib = 0; ///< protocol A: how far the peer may be behind; 0: any
     FailbackPolicy failback{};
+    ServicePolicy service{};
 };
 
 /// unsent_kib() without what a verify found: which copy is right there, nobody knows.
@@ -132,6 +143,15 @@ public:
     void delay_failback(const Observation& seen, bool started, const Deadline& deadline) override;
     Status prepare_promotion(const Observation& seen, bool forced,
                              const Deadline& deadline) override;
+    Assessment weigh(const Observation& seen, Assessment now, const Deadline& deadline) override {
+        return service_.weigh(seen, std::move(now), now_(), deadline);
+    }
+    void prepare_demotion(const Observation& seen, const Deadline& deadline) override {
+        service_.prepare_demotion(seen, deadline);
+    }
+    void finish_demotion(const Deadline& deadline) override {
+        service_.finish_handover(mirror_, deadline);
+    }
     void withdraw(const Deadline& deadline) override;
     void note_role(Role role, const Deadline& deadline) override;
     bool loss_is_accepted(const Deadline& deadline) override;
@@ -149,6 +169,9 @@ private:
                                  const Deadline& deadline);
     std::string verify_warning(Memory memory, const Observation& seen, const Assessment& now,
                                const Deadline& deadline);
+    void begin_verification(const VerifyMoment& moment, const Memory& memory,
+                            const Deadline& deadline);
+    std::string handshake_warning(const Observation& seen, const Deadline& deadline);
     std::string pool_warning(const Options& options, const Observation& seen,
                              const Deadline& deadline) const;
     [[nodiscard]] std::string judge(const std::string& disk, const block::PoolFill& pool) const;
@@ -177,6 +200,7 @@ private:
     ShownFacts facts_;
     Arbitration arbitration_;
     FailbackDelay failback_;
+    ServiceWatch service_;
     bool undecided_ = false;
     bool failing_over_ = false;
     Trouble trouble_ = Trouble::other; ///< the worst that look_after() found last

@@ -51,6 +51,14 @@ const ocf::Description& description() {
                  .default_value = "5",
                  .reloadable = true,
                  .high = 3600},
+                {.name = "service_addresses",
+                 .shortdesc = "Addresses at which the data is served",
+                 .longdesc = "The floating address above this mirror, or the portal addresses of "
+                             "all nodes, as space-separated IP or IP%INTERFACE. A node without a "
+                             "carrier for any of them gives up the promoted role if its peer can "
+                             "serve, and keeps it otherwise. The vip and iscsi-target agents then "
+                             "no longer fail for lack of that carrier.",
+                 .reloadable = true},
                 {.name = "failback_delay",
                  .type = ocf::Type::integer,
                  .shortdesc = "Failback delay (seconds)",
@@ -67,15 +75,17 @@ const ocf::Description& description() {
                  .shortdesc = "Online verification interval (days)",
                  .longdesc =
                      "The promoted node starts an online verification when the previous one is "
-                     "this many days old. This requires verify-alg in the DRBD configuration. The "
+                     "this many days old, and compares 4 GiB of one volume at a time. This "
+                     "requires "
+                     "verify-alg in the DRBD configuration. The "
                      "monitor reports any differences. 0 disables verification.",
                  .default_value = "0",
                  .reloadable = true,
                  .high = 365},
                 {.name = "verify_window",
                  .shortdesc = "Time window for online verification",
-                 .longdesc = "A verification starts only within this range of local time, such as "
-                             "22:00-05:00. By default, it can start at any time.",
+                 .longdesc = "Verification proceeds only within this range of local time, such as "
+                             "22:00-05:00. By default, it can run at any time.",
                  .reloadable = true},
                 {.name = "pool_warn",
                  .type = ocf::Type::integer,

@@ -103,7 +103,7 @@ Result<std::string> FailbackDelay::own_value(const std::string& attribute,
 }
 
 Status FailbackDelay::update(const Observation& seen, bool started, const std::string& link,
-                             UnixTime now, const Deadline& deadline) {
+                             UnixTime now, const Deadline& deadline, bool unfit) {
     const bool tiebreaker = std::ranges::all_of(seen.volumes, &Volume::client);
     FailbackFacts facts{.delay = tiebreaker ? 0 : policy_.delay,
                         .now = now,
@@ -112,7 +112,8 @@ Status FailbackDelay::update(const Observation& seen, bool started, const std::s
                         .in_sync = is_whole(seen) || follows_promoted(seen),
                         .link = link};
     FailbackWait last = load();
-    if (started && facts.delay > 0) {
+    const bool becomes_unfit = unfit && !facts.promoted && last.stage == FailbackStage::none;
+    if ((started || becomes_unfit) && facts.delay > 0) {
         last.stage = FailbackStage::away;
         TRY(store(last));
     }
@@ -121,7 +122,8 @@ Status FailbackDelay::update(const Observation& seen, bool started, const std::s
     if (connected &&
         (!last.value.empty() || (last.stage == FailbackStage::away && facts.peer_promoted))) {
         last.value = TRY(own_value(attribute_, deadline));
-        facts.readiness = TRY(own_value(readiness::attribute, deadline));
+        facts.readiness =
+            unfit ? readiness::unready : TRY(own_value(readiness::attribute, deadline));
     }
     const FailbackWait next = next_failback_wait(last, facts);
     if (next.value != last.value) {

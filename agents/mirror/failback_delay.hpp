@@ -50,9 +50,10 @@ public:
                   process::CommandRunner& runner);
 
     /// Call it before the promotion score is published. It starts no program unless the replica is
-    /// connected and has returned. After an error, the next call tries again.
+    /// connected and has returned. After an error, the next call tries again. UNFIT: this node
+    /// cannot serve the LUN, which counts as an unready host.
     Status update(const Observation& seen, bool started, const std::string& link, UnixTime now,
-                  const Deadline& deadline);
+                  const Deadline& deadline, bool unfit = false);
     Status withdraw(const Deadline& deadline);
 
 private:

@@ -3,7 +3,9 @@
 #include "agents/mirror/caretaker.hpp"
 #include "agents/mirror/pool_space.hpp"
 
+#include <twinsite/attrd/node_attribute.hpp>
 #include <twinsite/base/file.hpp>
+#include <twinsite/base/growth_lock.hpp>
 #include <twinsite/base/text.hpp>
 #include <twinsite/block/thin_pool.hpp>
 #include <twinsite/log/log.hpp>
@@ -44,9 +46,15 @@ int minute_of_day(UnixTime at) {
 }
 
 /// A tiebreaker has nothing to compare, and the kernel calls that an error.
-process::Command verify_command(const Observation& seen, std::string_view resource) {
-    std::vector<std::string> words = data_connections(seen, resource);
-    words.insert(words.begin(), {"drbdadm", "verify"});
+process::Command verify_command(const Observation& seen, std::string_view resource,
+                                const VerifySlice& slice) {
+    // drbdadm for DRBD 8.4 does not know these options itself.
+    std::vector<std::string> words{"drbdadm", "verify",
+                                   fmt::format("--setup-option=--start={}K", slice.begin_kib),
+                                   fmt::format("--setup-option=--stop={}K", slice.end_kib)};
+    for (const std::string& connection : data_connections(seen, resource)) {
+        words.push_back(fmt::format("{}/{}", connection, slice.volume));
+    }
     return {std::move(words), {}, {}};
 }
 
@@ -185,6 +193,50 @@ std::string LocalCaretaker::behind_warning(const Options& options, const Observa
                : std::string();
 }
 
+void LocalCaretaker::begin_verification(const VerifyMoment& moment, const Memory& memory,
+                                        const Deadline& deadline) {
+    const Deadline soon = deadline.within(clock_, timeout);
+    if (memory.verify_volume == 0 && memory.verify_offset_kib == 0) {
+        // The peer may have verified while it was promoted.
+        Memory known = memory;
+        for (const auto& [node, value] :
+             attrd::values_of(facts_.attribute("verified"), runner_, soon)
+                 .value_or(attrd::Values{})) {
+            known.verified =
+                std::max(known.verified, parse_integer(value, 0, moment.time).value_or(0));
+        }
+        if (next_verify_step(plan_.verify, known, moment) != VerifyStep::begin) {
+            return remember([&](Memory& m) { m.verified = known.verified; }, deadline);
+        }
+    }
+    const auto slice = next_slice(memory, moment.seen);
+    if (!slice) { // the remaining volumes were removed
+        return remember([&](Memory& m) { finish_slice(m, moment.seen, moment.time); }, deadline);
+    }
+    std::error_code unknown;
+    const std::string lock_file = growth_lock_file(slice->minor);
+    const auto lock = std::filesystem::exists(lock_file, unknown) ? try_lock_file(lock_file)
+                                                                  : Result<FileDescriptor>();
+    if (!lock && lock.error().kind == ErrorKind::conflict) {
+        return;
+    }
+    if (const auto begun = runner_.run_ok(verify_command(moment.seen, resource_, *slice), soon);
+        !begun) {
+        return log::warning("{}", begun.error().message);
+    }
+    if (slice->begin_kib == 0) {
+        log::notice("{}: starting online verification of volume {}", resource_, slice->volume);
+    }
+    remember(
+        [&](Memory& m) {
+            m.verify_begun = moment.time;
+            m.verify_link = moment.link;
+            m.verify_volume = slice->volume;
+            m.verify_offset_kib = slice->begin_kib;
+        },
+        deadline);
+}
+
 std::string LocalCaretaker::verify_warning(Memory memory, const Observation& seen,
                                            const Assessment& now, const Deadline& deadline) {
     const UnixTime time = now_();
@@ -196,31 +248,18 @@ std::string LocalCaretaker::verify_warning(Memory memory, const Observation& see
                               minute_of_day(time)};
     switch (next_verify_step(plan_.verify, memory, moment)) {
     case VerifyStep::begin:
-        if (const auto begun =
-                runner_.run_ok(verify_command(seen, resource_), deadline.within(clock_, timeout));
-            !begun) {
-            log::warning("{}", begun.error().message);
-            break;
-        }
-        log::notice("{}: starting online verification", resource_);
-        change([&](Memory& m) {
-            m.verify_begun = time;
-            m.verify_link = moment.link;
-        });
+        begin_verification(moment, memory, deadline);
         break;
     case VerifyStep::ended:
-        change([&](Memory& m) {
-            m.verify_begun = 0;
-            m.verified = time;
-            m.differing_kib = out_of_sync_kib(seen);
-            m.marks_lost = false;
-        });
-        log::notice("{}: online verification finished, {} KiB differ", resource_,
-                    memory.differing_kib);
+    case VerifyStep::reported: {
+        bool complete = false;
+        change([&](Memory& m) { complete = finish_slice(m, seen, time); });
+        if (complete) {
+            log::notice("{}: online verification finished, {} KiB differ", resource_,
+                        memory.differing_kib);
+        }
         break;
-    case VerifyStep::reported:
-        change([](Memory& m) { m.verify_begun = 0; });
-        break;
+    }
     case VerifyStep::abandoned:
         change([](Memory& m) { m.verify_begun = 0; });
         log::warning(

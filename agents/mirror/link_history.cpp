@@ -180,6 +180,11 @@ void LinkHistory::compare() {
                          (peer_disk() >= Disk::inconsistent || peer_role() == Role::primary)));
 }
 
+bool LinkHistory::is_left_up_to_date() const {
+    return link_ == State::lost && !promoted_ && !disks_.empty() &&
+           std::ranges::all_of(disks_, [](const auto& disk) { return disk.second == "UpToDate"; });
+}
+
 Role LinkHistory::peer_role() const {
     Role found = Role::unknown;
     for (const auto& [name, connection] : connections_) {

@@ -52,6 +52,9 @@ public:
     /// calls up to date because the peer has no disk was not (in_touch() in decision.hpp).
     [[nodiscard]] bool was_alike() const { return alike_; }
 
+    /// The link is lost, and this replica is unpromoted and up to date.
+    [[nodiscard]] bool is_left_up_to_date() const;
+
     /// Brings RECORD's contacts with each of several peers up to date. AT is NOW for people.
     void note_contacts(PeerRecord& record, TimePoint now, UnixTime at) const;
 

@@ -1,6 +1,7 @@
 #include "agents/mirror/link_watcher.hpp"
 
 #include "agents/mirror/link_history.hpp"
+#include "agents/mirror/takeover_offer.hpp"
 #include "agents/mirror/verify_plan.hpp"
 
 #include <twinsite/attrd/node_attribute.hpp>
@@ -10,9 +11,9 @@
 #include <twinsite/mirror/drbd.hpp>
 #include <twinsite/mirror/memory.hpp>
 #include <twinsite/mirror/run_state.hpp>
+#include <twinsite/process/background_service.hpp>
 #include <twinsite/process/command.hpp>
 #include <twinsite/process/pipes.hpp>
-#include <twinsite/process/service.hpp>
 
 #include <fcntl.h>
 #include <fmt/format.h>
@@ -20,7 +21,6 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include <array>
 #include <ctime>
 #include <string>
 #include <system_error>
@@ -42,7 +42,8 @@ public:
     explicit Watch(const BackgroundLinkWatcher::Duty& duty)
         : duty_(duty)
         , history_(duty.resource)
-        , peer_(duty.resource, duty.folders.run, clock_) {}
+        , peer_(duty.resource, duty.folders.run, clock_)
+        , offer_(duty.resource, duty.folders, duty.node, runner_, clock_) {}
 
     void run(std::optional<pid_t> predecessor) {
         auto stream = process::LineStream::open({{"drbdsetup", "events2", duty_.resource}, {}, {}});
@@ -71,8 +72,10 @@ public:
                 note_unsent();
             }
             peer_.look(history_);
+            offer_.update(history_, peer_.record());
             tell();
         }
+        offer_.withdraw();
         forget();
     }
 
@@ -225,6 +228,7 @@ private:
     process::SystemCommandRunner runner_;
     LinkHistory history_;
     PeerWatch peer_;
+    TakeoverOffer offer_;
     FileDescriptor lock_;  ///< if it was taken over from a predecessor
     bool compared_ = true; ///< since the last change
     LinkHistory::State noted_ = LinkHistory::State::unknown;
@@ -234,11 +238,9 @@ private:
 };
 
 void watch(const BackgroundLinkWatcher::Duty& duty, std::optional<pid_t> predecessor) {
-    const log::Session session({.name = fmt::format("mirror({})", duty.resource),
-                                .use_stderr = false,
-                                .use_syslog = true});
-    constexpr std::array needed{CAP_DAC_OVERRIDE}; // for the attribute daemon, which is not root
-    static_cast<void>(process::keep_only(needed)); // it does its duty all the same
+    // The attribute daemon's socket does not belong to root.
+    const process::BackgroundService service(fmt::format("mirror({})", duty.resource),
+                                             {CAP_DAC_OVERRIDE});
     Watch(duty).run(predecessor);
 }
 

@@ -72,6 +72,7 @@ public:
         std::string resource;
         Folders folders;
         bool health = false; ///< also say it in #health-mirror-RESOURCE
+        std::string node{};  ///< this one
     };
 
     BackgroundLinkWatcher(Duty duty, Clock& clock);

@@ -1,3 +1,4 @@
+#include "agents/mirror/busy_disk.hpp"
 #include "agents/mirror/mirror_agent.hpp"
 #include "agents/mirror/settings.hpp"
 
@@ -36,11 +37,14 @@ struct Assembly {
         : drbd(settings.resource, runner)
         , score(request, runner)
         , caretaker(settings.resource, Folders{}, drbd, runner, clock, wall_clock, settings.care)
-        , watcher({settings.resource, Folders{}, settings.link_health}, clock)
+        , watcher({settings.resource, Folders{}, settings.link_health, request.node()}, clock)
         , agent(settings,
                 {drbd, score, caretaker, watcher, clock, find_holders,
                  [this](int minor, const Deadline& deadline) {
                      remove_unused_mappings(minor, runner, deadline);
+                 },
+                 [this](Error& error, const Deadline& deadline) {
+                     return free_busy_disk(error, runner, deadline);
                  }},
                 request.deadline) {}
 

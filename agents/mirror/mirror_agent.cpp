@@ -89,7 +89,7 @@ ocf::ActionTable MirrorAgent::actions(const ocf::Request& request) {
 }
 
 Assessment MirrorAgent::judge(const Observation& seen) {
-    Assessment now = assess(seen, settings_.scores);
+    Assessment now = adapters_.caretaker.weigh(seen, assess(seen, settings_.scores), deadline_);
     if (now.state != State::unpromoted) {
         return now;
     }
@@ -166,6 +166,9 @@ Outcome MirrorAgent::monitor(bool recurring, bool recorded) {
         return Outcome::of(ExitCode::not_running);
     }
     watch_link();
+    if (plain.state == State::unpromoted) {
+        adapters_.caretaker.finish_demotion(deadline_); // in case that action was killed
+    }
     if (!adapters_.caretaker.knows_options(*seen)) {
         if (const auto options = adapters_.mirror.options(deadline_)) {
             adapters_.caretaker.note_options(*options);
@@ -226,7 +229,8 @@ Status MirrorAgent::bring_up_when_disk_is_there() {
     poll_until(
         adapters_.clock, deadline_.within(adapters_.clock, disk_timeout), disk_interval, [&] {
             up = adapters_.mirror.bring_up(deadline_);
-            const bool missing = !up && up.error().kind == ErrorKind::unreachable;
+            const bool missing = !up && (up.error().kind == ErrorKind::unreachable ||
+                                         adapters_.free_disk(up.error(), deadline_));
             if (missing && !told) {
                 log::notice("{}: waiting for its disk: {}", settings_.resource, up.error().message);
             }
@@ -363,9 +367,11 @@ Outcome MirrorAgent::demote() {
     if (!seen->configured) {
         return Outcome::of(ExitCode::not_running);
     }
+    adapters_.caretaker.prepare_demotion(*seen, deadline_);
     if (const auto done = insist(demotion, deadline_); !done) {
         return Outcome::of(done.error());
     }
+    adapters_.caretaker.finish_demotion(deadline_);
     if (seen->role == Role::primary) {
         adapters_.caretaker.note_role(Role::secondary, deadline_);
     }
@@ -378,6 +384,7 @@ Outcome MirrorAgent::stop() {
     if (before && before->configured && before->role == Role::primary) {
         // Pacemaker demotes before it stops; this is for failures and for hands.
         const Milliseconds reserve = std::min(down_reserve, deadline_.left(adapters_.clock) / 2);
+        adapters_.caretaker.prepare_demotion(*before, deadline_.before(reserve));
         const auto done = insist(demotion, deadline_.before(reserve));
         if (!done) {
             return Outcome::of(done.error());

@@ -33,6 +33,10 @@ public:
         Clock& clock;
         FindHolders holders;
         ClearDevice clear = [](int, const Deadline&) {};
+        /// See free_busy_disk().
+        std::function<bool(Error&, const Deadline&)> free_disk = [](Error&, const Deadline&) {
+            return false;
+        };
     };
 
     MirrorAgent(Settings settings, Adapters adapters, Deadline deadline);

@@ -31,6 +31,11 @@ Result<Settings> Settings::from(const ocf::Request& request) {
     } else if (request.action != "stop") {
         return fail(window.error());
     }
+    settings.care.service = {request.values.text("service_addresses"), request.node()};
+    if (const Status valid = check_service_addresses(settings.care.service.addresses);
+        !valid && request.action != "stop") {
+        return fail(valid.error().in("parameter service_addresses"));
+    }
     auto scores = parse_scores(request.values.text("adjust_master_score"));
     if (scores) {
         settings.scores = *scores;

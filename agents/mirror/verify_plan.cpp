@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <vector>
 
 namespace twinsite::mirror {
 
@@ -47,12 +48,44 @@ void update_finding(Memory& memory, LinkHistory::Copies copies, std::uint64_t ou
         return;
     }
     const bool repaired = copies == LinkHistory::Copies::resynced && !memory.marks_lost;
-    if (repaired || copies == LinkHistory::Copies::compared) {
+    // A run of the agent's own compares only one slice.
+    if (repaired || (copies == LinkHistory::Copies::compared && memory.verify_begun == 0)) {
         memory.differing_kib = 0;
         memory.marks_lost = false;
     } else if (copies == LinkHistory::Copies::joined) {
         memory.marks_lost = true;
+        memory.verify_volume = 0;
+        memory.verify_offset_kib = 0;
     }
+}
+
+std::optional<VerifySlice> next_slice(const Memory& memory, const Observation& seen) {
+    std::vector<Volume> volumes = seen.volumes;
+    std::ranges::sort(volumes, {}, &Volume::volume);
+    for (const Volume& volume : volumes) {
+        const std::uint64_t begin =
+            volume.volume == memory.verify_volume ? memory.verify_offset_kib : 0;
+        if (volume.volume >= memory.verify_volume && (begin == 0 || begin < volume.size_kib)) {
+            const std::uint64_t end = begin + verify_slice_kib;
+            return VerifySlice{volume.volume, volume.minor, begin, end,
+                               end >= volume.size_kib && &volume == &volumes.back()};
+        }
+    }
+    return std::nullopt;
+}
+
+bool finish_slice(Memory& memory, const Observation& seen, UnixTime now) {
+    const auto slice = next_slice(memory, seen);
+    const bool complete = !slice || slice->last;
+    memory.verify_begun = 0;
+    memory.verify_volume = complete ? 0 : slice->volume;
+    memory.verify_offset_kib = complete ? 0 : slice->end_kib;
+    memory.differing_kib = std::max(complete ? 0 : memory.differing_kib, out_of_sync_kib(seen));
+    if (complete) {
+        memory.verified = now;
+        memory.marks_lost = false;
+    }
+    return complete;
 }
 
 VerifyStep next_verify_step(const VerifyPlan& plan, const Memory& memory,
@@ -69,7 +102,9 @@ VerifyStep next_verify_step(const VerifyPlan& plan, const Memory& memory,
         const bool unbroken = !moment.link.empty() && moment.link == memory.verify_link;
         return ours && unbroken ? VerifyStep::ended : VerifyStep::abandoned;
     }
-    const bool due = plan.every_days > 0 && moment.time - memory.verified >= plan.every_days * day;
+    const bool under_way = memory.verify_volume != 0 || memory.verify_offset_kib != 0;
+    const bool due = plan.every_days > 0 &&
+                     (under_way || moment.time - memory.verified >= plan.every_days * day);
     return due && ours && !moment.link.empty() && plan.window.holds(moment.minute_of_day)
                ? VerifyStep::begin
                : VerifyStep::none;

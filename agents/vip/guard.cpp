@@ -9,7 +9,7 @@
 #include <twinsite/network/handover.hpp>
 #include <twinsite/network/segment.hpp>
 #include <twinsite/process/background.hpp>
-#include <twinsite/process/service.hpp>
+#include <twinsite/process/background_service.hpp>
 
 #include <fmt/format.h>
 #include <linux/capability.h>
@@ -38,12 +38,6 @@ process::LockedBackground background_of(const std::filesystem::path& record, Clo
     return {with_ending(record, ".guard"), clock};
 }
 
-/// For packet sockets, and for the addresses that a guard may have to give up.
-void keep_network_capabilities() {
-    constexpr std::array needed{CAP_NET_RAW, CAP_NET_ADMIN};
-    static_cast<void>(process::keep_only(needed).has_value()); // it does its duty all the same
-}
-
 constexpr Milliseconds handover_timeout{10'000};
 
 class ProcessGuard final : public Guard {
@@ -64,7 +58,8 @@ public:
         const TimePoint since = boot_time();
         return process_.begin([&] {
             show_();
-            keep_network_capabilities();
+            // For packet sockets, and for the addresses that a guard may have to give up.
+            const process::BackgroundService service(name_, {CAP_NET_RAW, CAP_NET_ADMIN});
             stand_guard({.name = name_,
                          .record_file = record_,
                          .report_file = report_,
@@ -87,8 +82,7 @@ public:
         };
         const Status begun = process::run_in_background(FileDescriptor(), [&] {
             ::prctl(PR_SET_NAME, "vip-handover");
-            keep_network_capabilities();
-            const log::Session session({.name = name_, .use_stderr = false, .use_syslog = true});
+            const process::BackgroundService service(name_, {CAP_NET_RAW, CAP_NET_ADMIN});
             const SystemClock clock;
             const auto sent = network::forward_connection_requests(
                 interface, address, port, clock, Deadline::after(clock, handover_timeout));
@@ -441,7 +435,6 @@ TimePoint boot_time() {
 }
 
 void stand_guard(const GuardDuty& duty) {
-    const log::Session session({.name = duty.name, .use_stderr = false, .use_syslog = true});
     Watch watch(duty);
     if (watch.open()) {
         watch.run();

@@ -1,5 +1,6 @@
 #include "agents/vip/settings.hpp"
 
+#include <twinsite/base/service_addresses.hpp>
 #include <twinsite/base/text.hpp>
 #include <twinsite/base/value_rules.hpp>
 
@@ -337,6 +338,16 @@ Result<std::vector<WantedRoute>> parse_routes(std::string_view text) {
         routes.push_back(route);
     }
     return routes;
+}
+
+std::string fatal_link_fault(const Settings& settings, const network::Interface& interface) {
+    const std::string fault = settings.check_link ? network::link_fault(interface) : "";
+    const auto is_watched = [](const WantedAddress& each) {
+        return service_addresses::is_watched(each.address.text());
+    };
+    return !fault.empty() && interface.up && std::ranges::any_of(settings.addresses, is_watched)
+               ? ""
+               : fault;
 }
 
 } // namespace twinsite::vip

@@ -64,6 +64,10 @@ struct Settings {
     std::uint16_t service_port = 0; ///< see read_service_port()
 };
 
+/// Why the link of INTERFACE fails the resource; "" if it does not. A lost carrier is left to a
+/// mirror that has the address in its service_addresses.
+std::string fatal_link_fault(const Settings& settings, const network::Interface& interface);
+
 /// Errors of kind invalid_config that name the parameter.
 Result<Settings> read_settings(const ocf::Request& request);
 

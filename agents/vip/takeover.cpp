@@ -171,7 +171,7 @@ Result<Interface> Takeover::working_link(const Interface& interface) {
         now = adapters_.network.interface_at(interface.index);
         return !now || !settings_.check_link || network::link_fault(*now).empty();
     });
-    if (now && !works) {
+    if (now && !works && !fatal_link_fault(settings_, *now).empty()) {
         return fail(ErrorKind::unreachable,
                     fmt::format("interface {} {}", now->name, network::link_fault(*now)));
     }

@@ -271,14 +271,14 @@ Outcome VipAgent::check_running(const Settings& settings, const Observation& see
     if (std::string unreachable = reason_against_place(seen); !unreachable.empty()) {
         return Outcome::of(ExitCode::error, std::move(unreachable));
     }
-    const std::string fault = network::link_fault(interface);
-    if (settings.check_link && !fault.empty()) {
+    if (const std::string fault = fatal_link_fault(settings, interface); !fault.empty()) {
         return Outcome::of(ExitCode::error, fmt::format("interface {} {}", interface.name, fault));
     }
     if (Outcome companions = check_companions(); companions.code != ExitCode::success) {
         return companions;
     }
-    if (request_.check_level >= deep) {
+    const bool tolerated = settings.check_link && !network::link_fault(interface).empty();
+    if (request_.check_level >= deep && !tolerated) {
         Outcome neighbours = check_neighbours(settings, interface);
         if (neighbours.code != ExitCode::success) {
             return neighbours;

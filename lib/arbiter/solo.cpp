@@ -61,6 +61,11 @@ Verdict may_promote(const Hosts& hosts, const Standing& here, const Decision& de
     if (handed_over) {
         return {Proof::given, fmt::format("{} has released the LUN", parted.peer)};
     }
+    if (here.members.contains(parted.peer)) {
+        // Only the replication link is lost, and one Pacemaker demotes before it promotes.
+        return {Proof::given,
+                fmt::format("{} is in this partition and has no unreplicated writes", parted.peer)};
+    }
     if (parted.home != site) {
         // A peer that has rebooted is alive, but cannot promote its replica. The home site asks
         // first.

@@ -86,10 +86,15 @@ void add_mounts(std::vector<std::string>& found, const fs::path& proc, int major
 
 /// Device mapper, md and the like take the device without a process.
 void add_stacked(std::vector<std::string>& found, const fs::path& sys, int major, int minor) {
-    each_entry(sys / fmt::format("dev/block/{}:{}/holders", major, minor),
-               [&](const fs::path& holder) {
-                   found.push_back(fmt::format("{} on top of it", holder.filename().string()));
-               });
+    each_entry(
+        sys / fmt::format("dev/block/{}:{}/holders", major, minor), [&](const fs::path& holder) {
+            const std::string name = holder.filename().string();
+            const std::string mapping(
+                trim(read_file(sys / "block" / name / "dm/name", 256).value_or("")));
+            found.push_back(mapping.empty()
+                                ? fmt::format("{} on top of it", name)
+                                : fmt::format("{} ({}) on top of it", name, printable(mapping)));
+        });
 }
 
 void add_mappings(std::vector<std::string>& names, const fs::path& sys, const fs::path& holders) {
@@ -148,6 +153,20 @@ std::vector<std::string> remove_unused_mappings(std::string_view number,
         }
     }
     return removed;
+}
+
+std::vector<std::string> stop_unused_arrays(std::string_view number, const fs::path& root) {
+    std::vector<std::string> stopped;
+    each_entry(root / fmt::format("sys/dev/block/{}/holders", number), [&](const fs::path& holder) {
+        const fs::path file = root / "sys/block" / holder.filename() / "md/array_state";
+        const std::string state(trim(read_file(file, 64).value_or("")));
+        // The kernel refuses to clear an array that is open.
+        if ((state == "inactive" || state == "readonly" || state == "read-auto") &&
+            write_attribute(file, "clear")) {
+            stopped.push_back(holder.filename().string());
+        }
+    });
+    return stopped;
 }
 
 } // namespace twinsite::block

@@ -40,7 +40,9 @@ Memory memory_of(const Json& all) {
                   .loss_accepted = get<bool>(all, "loss-accepted", false),
                   .incomplete = get<bool>(all, "incomplete", false),
                   .peer_is_ahead = get<bool>(all, "peer-is-ahead", false),
-                  .reconnecting = get<bool>(all, "reconnecting", false)};
+                  .reconnecting = get<bool>(all, "reconnecting", false),
+                  .verify_volume = get<int>(all, "verify-volume", 0),
+                  .verify_offset_kib = get<std::uint64_t>(all, "verify-offset-kib", 0)};
     if (const auto split = all.find("split-brain"); split != all.end() && split->is_object()) {
         memory.split_brain =
             SplitBrain{.detected = get<UnixTime>(*split, "detected", 0),
@@ -83,6 +85,10 @@ Json json_of(const Memory& memory) {
              {"roles", Json::array()}};
     if (!memory.bans_to_lift.empty()) {
         all["bans-to-lift"] = memory.bans_to_lift;
+    }
+    if (memory.verify_volume != 0 || memory.verify_offset_kib != 0) {
+        all["verify-volume"] = memory.verify_volume;
+        all["verify-offset-kib"] = memory.verify_offset_kib;
     }
     if (memory.split_brain) {
         all["split-brain"] = {{"detected", memory.split_brain->detected},
@@ -141,8 +147,10 @@ Result<Memory> MemoryFile::load() const {
 Status MemoryFile::store(const Memory& memory) const {
     // A later release may have added keys without changing the version.
     Json all = current_document(file_, spare_).value_or(Json::object());
-    all.erase("bans-to-lift");
-    all.erase("split-brain");
+    for (const char* optional :
+         {"bans-to-lift", "split-brain", "verify-volume", "verify-offset-kib"}) {
+        all.erase(optional);
+    }
     all.update(json_of(memory));
     const std::string text = all.dump(1) + "\n";
     std::error_code ignored;

@@ -9,6 +9,7 @@
 #include <twinsite/base/text.hpp>
 #include <twinsite/log/log.hpp>
 #include <twinsite/mirror/fence.hpp>
+#include <twinsite/mirror/handover.hpp>
 #include <twinsite/mirror/run_state.hpp>
 
 #include <fmt/format.h>
@@ -31,6 +32,10 @@ constexpr Milliseconds long_timeout{570000};
 constexpr Milliseconds one_question{3000};
 /// For the monitor, which has a timeout of its own.
 constexpr Milliseconds review_look{6000};
+
+FenceVerdict handing_over() {
+    return {.answer = FenceAnswer::failed, .reason = "this node is giving up the promoted role"};
+}
 
 /// The answers that need no word from the cluster.
 std::optional<FenceVerdict> without_asking(const Observation& local, const HandlerCall& call) {
@@ -217,9 +222,16 @@ FenceVerdict Handler::ask(const Deadline& deadline) {
     if (!local) {
         return {.answer = FenceAnswer::failed, .ask_again = true, .reason = local.error().message};
     }
+    const bool demoted = local_.role == Role::primary && local->role != Role::primary;
     local_ = *local;
     if (auto verdict = without_asking(*local, call_)) {
         return *std::move(verdict);
+    }
+    // A ban would now keep the peer from being promoted in this node's place.
+    if (demoted || (local->role == Role::primary &&
+                    Handover(adapters_.folders.run, call_.resource).state(adapters_.clock.now()) !=
+                        Handover::State::none)) {
+        return handing_over();
     }
     if (arbitration_.in_charge()) {
         return has_several_peers(*local)
@@ -362,6 +374,10 @@ int Handler::review() {
 
 int Handler::fence_peer() {
     note_word({.answer = FenceAnswer::failed, .reason = "waiting for the cluster status"});
+    if (hand_over()) {
+        note_word(handing_over());
+        return static_cast<int>(FenceAnswer::failed);
+    }
     const auto soon = Deadline::after(adapters_.clock, short_timeout);
     FenceVerdict verdict;
     poll_until(adapters_.clock, Deadline::after(adapters_.clock, long_timeout), look_again, [&] {

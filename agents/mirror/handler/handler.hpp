@@ -67,6 +67,10 @@ public:
 private:
     int fence_peer();
     int review();
+    /// Offers the promoted role to the peer if only that can serve. True if it was given up.
+    bool hand_over();
+    /// Why the peer cannot take over; "" if it can. An error may be temporary.
+    Result<std::string> handover_obstacle();
     /// Once there is proof: what DRBD itself does when its handler brings it.
     Status release_io(const Deadline& deadline);
     /// Releasing I/O ends the wait for every lost peer, so the others need their proof too.

@@ -31,4 +31,8 @@ std::vector<std::string> remove_unused_mappings(std::string_view number,
                                                 const Deadline& deadline,
                                                 const std::filesystem::path& root = "/");
 
+/// The same for md arrays on NUMBER that are inactive or have not been written to.
+std::vector<std::string> stop_unused_arrays(std::string_view number,
+                                            const std::filesystem::path& root = "/");
+
 } // namespace twinsite::block

@@ -62,6 +62,9 @@ struct Memory {
     bool reconnecting = false;
     /// Three copies: the nodes whose bans the monitor lifts once they are resynced.
     std::set<std::string> bans_to_lift{};
+    /// Where the verification continues: everything before this position has been compared.
+    int verify_volume = 0;
+    std::uint64_t verify_offset_kib = 0;
 
     friend bool operator==(const Memory&, const Memory&) = default;
 };

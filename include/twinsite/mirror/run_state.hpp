@@ -32,6 +32,10 @@ public:
     [[nodiscard]] Path fence() const { return file("fence"); }
     /// Why it refused a promotion.
     [[nodiscard]] Path refusal() const { return file("refusal"); }
+    /// Until when it keeps I/O suspended so that the peer can take over (handover.hpp).
+    [[nodiscard]] Path handover() const { return file("handover"); }
+    /// The same file, renamed by the stop or demotion that drops the suspended writes.
+    [[nodiscard]] Path abandoned() const { return file("abandoned"); }
 
     // Written by the agent.
 

@@ -1,5 +1,5 @@
 #include "lib/site/change/ownership.hpp"
-#include "lib/site/change/service_ports.hpp"
+#include "lib/site/change/service_parameters.hpp"
 #include "lib/site/change/written_pairs.hpp"
 #include "lib/site/model/pacemaker_syntax.hpp"
 
@@ -379,7 +379,7 @@ Result<Xml> merge_cib(const Xml& live, const Xml& wanted) {
         } else if (section.name == "nodes") {
             done = merge_nodes(mine, section);
         } else if (section.name == "resources") {
-            defer_service_ports(live, section);
+            defer_service_parameters(live, section);
             adopt_connections(mine, section, owned);
             done = check_conflicts(mine, section, owned);
             done = done ? merge_resources(mine, section, owned) : done;

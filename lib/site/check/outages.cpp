@@ -168,10 +168,16 @@ private:
         for (const CopyEntry& copy : lun.copies) {
             copies.push_back(fmt::format("{}: {}", copy.node, copy_condition(copy, mirror)));
         }
-        return {fmt::format("no copy is promoted ({})", join(copies, "; ")),
-                fmt::format("Restore a node with current data; see \"drbdadm status {}\" there. "
-                            "After a failure, run \"crm_resource --cleanup -r {}\".",
-                            lun.lun->name, mirror.id)};
+        const std::string conditions = join(copies, "; ");
+        return {
+            fmt::format("no copy is promoted ({})", conditions),
+            conditions.find("the backing disk ") != std::string::npos
+                ? fmt::format("Stop what holds the disk, then run \"crm_resource --cleanup -r "
+                              "{}\".",
+                              mirror.id)
+                : fmt::format("Restore a node with current data; see \"drbdadm status {}\" there. "
+                              "After a failure, run \"crm_resource --cleanup -r {}\".",
+                              lun.lun->name, mirror.id)};
     }
 
     /// Closed portals also count against a promotion.

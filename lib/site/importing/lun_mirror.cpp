@@ -121,6 +121,7 @@ private:
         describe(parameters, MirrorOf{lun_});
         parameters.value({}, work_.topology.policy.failback_delay, {.cib = "failback_delay"});
         static_cast<void>(item_.take("drbdconf")); // where DRBD's files are, not what they say
+        static_cast<void>(item_.take("service_addresses")); // follows from the LUN's addresses
         const auto promotable = item_.meta.find("promotable");
         const bool plain =
             item_.clone.empty() ||

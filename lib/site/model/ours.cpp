@@ -38,7 +38,8 @@ public:
     NameSet names{
         "drbd_resource",       "pcmk_host_list",  "pcmk_host_check", "pcmk_host_argument",
         "allow-migrate",       "promotable",      "notify",          "resource-stickiness",
-        "migration-threshold", "failure-timeout", "interleave",      "service_port"};
+        "migration-threshold", "failure-timeout", "interleave",      "service_port",
+        "service_addresses"};
 
     void value(std::string_view /*key*/, const auto& /*member*/, const Field& field) {
         for (std::string& name : split(field.cib, " ")) {

@@ -39,12 +39,24 @@ Xml unless_failback_waits(Xml preference, const Policy& policy, const Lun& lun) 
     return preference;
 }
 
+/// Without a second floating address, whose network may be lost without a move.
+std::string service_addresses_of(const Lun& lun) {
+    const Address& address = lun.address;
+    if (!address.ip.empty()) {
+        return address.nic.empty() ? address.ip : address.ip + "%" + address.nic;
+    }
+    std::vector<std::string> portals = lun.service_ips();
+    std::ranges::sort(portals);
+    return join(portals, " ");
+}
+
 Xml mirror_clone(const Lun& lun, std::int64_t failback_delay) {
     const std::string id = mirror_id(lun.name);
     Xml mirror = primitive(id, "ocf", "twinsite", "mirror");
     add_pairs(
         mirror, "instance_attributes", fmt::format("{}-instance_attributes", id),
         {{"drbd_resource", lun.name},
+         {"service_addresses", service_addresses_of(lun)},
          {"failback_delay", failback_delay == 0 ? "" : std::to_string(failback_delay)},
          {"verify_days", lun.mirror.verify_days == 0 ? "" : std::to_string(lun.mirror.verify_days)},
          {"verify_window", lun.mirror.verify_window},

@@ -8,6 +8,7 @@
 #include <twinsite/log/log.hpp>
 #include <twinsite/target/alua.hpp>
 #include <twinsite/target/lio_access.hpp>
+#include <twinsite/target/silence.hpp>
 
 #include <fmt/format.h>
 #include <sys/mman.h>
@@ -298,7 +299,7 @@ Status AluaEngine::deactivate(std::string_view iqn, const Progress& progress) {
     for (const std::string& store : stores) {
         TRY(set_alua_states(node_.tree, store, false));
     }
-    progress("unmapping the devices after their I/O completes");
+    progress(unmapping_step);
     for (const auto& result : switch_tables(tables)) {
         TRY(result.second);
     }

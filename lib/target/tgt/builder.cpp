@@ -2,6 +2,7 @@
 
 #include <twinsite/base/text.hpp>
 #include <twinsite/log/log.hpp>
+#include <twinsite/target/silence.hpp>
 #include <twinsite/target/specification.hpp>
 
 #include <fmt/format.h>
@@ -400,7 +401,7 @@ Status remove_target(TgtDaemon& daemon, Accounts& accounts, const TimeLimit& lim
                      const ListedTarget& target, const Progress& progress) {
     TRY(refuse_logins(daemon, target, progress));
     end_sessions(daemon, limit, target, progress);
-    progress("the target, after its I/O completes");
+    progress(deleting_step);
     TRY(delete_target(daemon, limit, target));
     forget_accounts(accounts, limit, target);
     return {};

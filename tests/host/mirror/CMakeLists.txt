@@ -1,5 +1,5 @@
 # Needs a kernel with DRBD: the whole program runs inside one node of the lab.
-add_executable(mirror_in_node backup_test.cpp bad_input_test.cpp conformance_test.cpp mirror_test.cpp pair.cpp surroundings_test.cpp)
+add_executable(mirror_in_node backup_test.cpp bad_input_test.cpp conformance_test.cpp handover_test.cpp mirror_test.cpp pair.cpp surroundings_test.cpp)
 target_link_libraries(mirror_in_node PRIVATE twinsite_options twinsite_process fmt::fmt GTest::gmock
                                              GTest::gtest GTest::gtest_main)
 twinsite_test_code(mirror_in_node)
@@ -14,7 +14,7 @@ function(mirror_in_node name label filter timeout)
             --gtest_filter=${filter})
   set_tests_properties(${name} PROPERTIES LABELS ${label} TIMEOUT ${limit})
 endfunction()
-mirror_in_node(host.mirror host RealDrbd.* 600)
+mirror_in_node(host.mirror host RealDrbd.*:SuspendedMirror.* 700)
 mirror_in_node(host.mirror_bad_input host MirrorBadInput.* 400)
 mirror_in_node(scenarios.mirror_surroundings scenarios Surroundings.* 400)
 mirror_in_node(host.mirror_Ocf host MirrorConformance.* 700)

@@ -21,6 +21,15 @@ TEST_F(InterfaceUnder, a_lost_carrier_is_a_failure_unless_told_otherwise) {
     EXPECT_FALSE(a.has("10.11.0.101/24"));
 }
 
+TEST_F(InterfaceUnder, a_lost_carrier_is_left_to_the_mirror_that_monitors_it) {
+    a.must("mkdir -p /run/twinsite/mirror; echo 10.11.0.101 >/run/twinsite/mirror/red.service");
+    static_cast<void>(shell("ip link set port-a down"));
+    EXPECT_EQ(a.agent("start", one_address).exit_code, 0);
+    EXPECT_EQ(a.agent("monitor", one_address).exit_code, 0);
+    a.must("rm /run/twinsite/mirror/red.service");
+    EXPECT_EQ(a.agent("monitor", one_address).exit_code, 1);
+}
+
 TEST_F(InterfaceUnder, is_set_up_by_start) {
     a.must("ip link set eth0 down");
     EXPECT_EQ(a.agent("start", one_address).exit_code, 0);

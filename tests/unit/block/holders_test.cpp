@@ -108,5 +108,14 @@ TEST_F(Holders, takes_away_only_what_nobody_has_open) {
                 ::testing::ElementsAre("guest-swap"));
 }
 
+TEST_F(Holders, stops_only_arrays_that_the_host_has_never_written) {
+    for (const auto& [array, state] :
+         std::map<std::string, std::string>{{"md126", "clean"}, {"md127", "inactive"}}) {
+        static_cast<void>(scratch.write("sys/block/" + array + "/md/array_state", state + "\n"));
+        std::filesystem::create_directories(scratch.path() / "sys/dev/block/8:16/holders" / array);
+    }
+    EXPECT_THAT(stop_unused_arrays("8:16", scratch.path()), ElementsAre("md127"));
+}
+
 } // namespace
 } // namespace twinsite::block

@@ -22,7 +22,7 @@ using Names = std::vector<std::string_view>;
 const std::map<std::string_view, Names> libraries{
     {"base", {}},
     {"log", {"base"}},
-    {"process", {"base"}},
+    {"process", {"base", "log"}},
     {"xml", {"base"}},
     {"domain", {"base"}},
     {"initiator", {"base"}},
@@ -39,7 +39,7 @@ const std::map<std::string_view, Names> libraries{
     {"hypervisor", {"base", "domain", "initiator", "probe", "process", "xml"}},
     {"datastore", {"base", "process"}},
     {"target", {"base", "block", "initiator", "log", "process"}},
-    {"mirror", {"arbiter", "attrd", "base", "process", "quorum"}},
+    {"mirror", {"arbiter", "attrd", "base", "block", "log", "process", "quorum"}},
     {"site", {"base", "domain"}},
     {"config", {"base", "site"}},
     {"cluster", {"base", "process", "site", "xml"}},

@@ -275,7 +275,7 @@ TEST_F(CaretakerOfRed, a_refusal_is_told_once) {
 TEST_F(CaretakerOfRed, both_copies_are_compared_when_it_is_time_and_the_result_is_shown) {
     const auto comparisons = [&] {
         return std::count_if(cluster.asked.begin(), cluster.asked.end(), [](const auto& command) {
-            return command.text() == "drbdadm verify red";
+            return command.text().starts_with("drbdadm verify");
         });
     };
     auto seen = testing::FakeMirror::connected(Role::primary);
@@ -287,8 +287,9 @@ TEST_F(CaretakerOfRed, both_copies_are_compared_when_it_is_time_and_the_result_i
     EXPECT_THAT(cluster.asked, IsEmpty()) << "nobody watches the link";
     watched("17", "17.1000.1");
     look(seen);
-    ASSERT_THAT(cluster.asked, SizeIs(1));
-    EXPECT_EQ(cluster.asked[0].text(), "drbdadm verify red");
+    ASSERT_THAT(cluster.asked, SizeIs(2));
+    EXPECT_EQ(cluster.asked[1].text(),
+              "drbdadm verify --setup-option=--start=0K --setup-option=--stop=4194304K red/0");
     seen.peers[0].volumes[0].replication = Replication::verify;
     look(seen);
     seen.peers[0].volumes[0].replication = Replication::established;
@@ -303,6 +304,15 @@ TEST_F(CaretakerOfRed, both_copies_are_compared_when_it_is_time_and_the_result_i
     now += 7L * 86400;
     look(seen);
     EXPECT_EQ(comparisons(), 2);
+}
+
+TEST_F(CaretakerOfRed, a_takeover_does_not_repeat_the_comparison_that_the_peer_made) {
+    now = 100L * 86400;
+    plan.verify.every_days = 7;
+    watched("17", "17.1000.1");
+    cluster.answer = R"(name="mirror-verified-red" host="rz2-a" value="8600000")";
+    look(testing::FakeMirror::connected(Role::primary));
+    EXPECT_EQ(file().load().value(), Memory{.verified = 8600000});
 }
 
 TEST_F(CaretakerOfRed, a_comparison_that_was_cut_off_does_not_count) {

@@ -1,4 +1,4 @@
-#include "lib/site/change/service_ports.hpp"
+#include "lib/site/change/service_parameters.hpp"
 
 #include <algorithm>
 #include <set>
@@ -9,12 +9,13 @@ namespace twinsite::site {
 
 namespace {
 
-bool is_service_port(const Xml& pair) {
-    return pair.get("name") == "service_port";
+bool is_service_parameter(const Xml& pair) {
+    return pair.get("name") == "service_port" || pair.get("name") == "service_addresses";
 }
 
-bool has_service_port(const Xml& element) {
-    return is_service_port(element) || std::ranges::any_of(element.children, has_service_port);
+bool has_service_parameter(const Xml& element) {
+    return is_service_parameter(element) ||
+           std::ranges::any_of(element.children, has_service_parameter);
 }
 
 bool shows_unreloadable_run(const Xml& action) {
@@ -22,8 +23,8 @@ bool shows_unreloadable_run(const Xml& action) {
            action.get("rc-code") != "7" && !action.has("op-restart-digest");
 }
 
-struct AddressSurvey {
-    std::set<std::string_view> without_port;
+struct ServiceSurvey {
+    std::set<std::string_view> without_parameter;
     std::set<std::string_view> unreloadable;
 
     void visit(const Xml& element) {
@@ -31,10 +32,10 @@ struct AddressSurvey {
             for (const Xml& child : element.children) {
                 visit(child);
             }
-        } else if (element.get("type") != "vip") {
+        } else if (element.get("type") != "vip" && element.get("type") != "mirror") {
             return;
-        } else if (element.name == "primitive" && !has_service_port(element)) {
-            without_port.insert(element.get("id"));
+        } else if (element.name == "primitive" && !has_service_parameter(element)) {
+            without_parameter.insert(element.get("id"));
         } else if (std::ranges::any_of(element.children, shows_unreloadable_run)) {
             unreloadable.insert(element.get("id"));
         }
@@ -43,14 +44,14 @@ struct AddressSurvey {
 
 } // namespace
 
-void defer_service_ports(const Xml& live, Xml& resources) {
-    AddressSurvey addresses;
-    addresses.visit(live);
+void defer_service_parameters(const Xml& live, Xml& resources) {
+    ServiceSurvey survey;
+    survey.visit(live);
     for (Xml& group : resources.children) {
         for (Xml& member : group.children) {
             const std::string_view id = member.get("id");
-            if (addresses.without_port.contains(id) && addresses.unreloadable.contains(id)) {
-                std::erase_if(member.ensure("instance_attributes").children, is_service_port);
+            if (survey.without_parameter.contains(id) && survey.unreloadable.contains(id)) {
+                std::erase_if(member.ensure("instance_attributes").children, is_service_parameter);
             }
         }
     }
