@@ -9,8 +9,11 @@
 #include <twinsite/datastore/client.hpp>
 #include <twinsite/log/log.hpp>
 #include <twinsite/process/background.hpp>
+#include <twinsite/process/background_service.hpp>
 
+#include <linux/capability.h>
 #include <sys/mount.h>
+#include <sys/vfs.h>
 
 #include <cerrno>
 
@@ -23,6 +26,9 @@ constexpr std::chrono::seconds server_timeout{8};
 constexpr std::chrono::seconds unmount_wait{2};
 /// For guests that are still migrating away, or that stay because they cannot.
 constexpr std::chrono::days longest_unmount{30};
+/// The lease is far too long for an idle host to notice a move within the grace period, and for the
+/// server to tell an idle host from a silent one.
+constexpr std::chrono::seconds keepalive_interval{3};
 
 ocf::Description mount_description() {
     return {"nfs-mount",
@@ -78,6 +84,7 @@ private:
         const Status works = mounted ? datastore::ping_server(name_, runner_, soon)
                                      : datastore::mount_datastore(name_, ip, runner_, soon);
         report_reachable(works.has_value());
+        keep_lease_alive();
         const std::string problem = works ? "" : mounted ? "unresponsive" : "unmounted";
         if (problem != published && !works) {
             log::warning("datastore {} is {}: {}", name_, problem, works.error().message);
@@ -86,6 +93,34 @@ private:
             static_cast<void>(write_note(marker_, problem));
         }
         return {};
+    }
+
+    /// It also runs while Pacemaker does not, because guests may.
+    void keep_lease_alive() {
+        const Status began = keepalive_.begin([this] {
+            const process::BackgroundService service("nfs-mount(" + name_ + ")", {});
+            while (read_file(marker_)) {
+                struct statfs usage {};
+                ::statfs(datastore::mount_point(name_).c_str(), &usage);
+                clock_.pause(keepalive_interval);
+            }
+        });
+        if (!began && began.error().kind != ErrorKind::conflict) {
+            log::warning("idle guests may lose their locks in a move: {}", began.error().message);
+        }
+    }
+
+    void unmount_when_unused() {
+        const process::BackgroundService service("nfs-mount(" + name_ + ")", {CAP_SYS_ADMIN});
+        Deadline next_request = Deadline::after(clock_, keepalive_interval);
+        poll_until(clock_, Deadline::after(clock_, longest_unmount), Milliseconds(500), [&] {
+            if (next_request.passed(clock_)) { // with a timeout, because it keeps the mount busy
+                next_request = Deadline::after(clock_, keepalive_interval);
+                static_cast<void>(datastore::ping_server(name_, runner_, next_request));
+            }
+            return read_file(marker_).has_value() ||
+                   ::umount2(datastore::mount_point(name_).c_str(), 0) == 0 || errno != EBUSY;
+        });
     }
 
     /// The VM agent restarts a guest that has lost its storage only if another host has it.
@@ -116,15 +151,14 @@ private:
     Status stop() {
         remove_file(marker_);
         report_reachable(false);
+        if (const Status ended = keepalive_.end(request_.deadline.within(clock_, unmount_wait), {});
+            !ended) {
+            log::warning("{}", ended.error().message);
+        }
         if (is_unmounted()) {
             return {};
         }
-        const Status began = process::run_in_background({}, [this] {
-            poll_until(clock_, Deadline::after(clock_, longest_unmount), Milliseconds(500), [&] {
-                return read_file(marker_).has_value() ||
-                       ::umount2(datastore::mount_point(name_).c_str(), 0) == 0 || errno != EBUSY;
-            });
-        });
+        const Status began = process::run_in_background({}, [this] { unmount_when_unused(); });
         if (!began) {
             log::warning("datastore {} stays mounted: {}", name_, began.error().message);
         } else if (!poll_until(clock_, request_.deadline.within(clock_, unmount_wait),
@@ -140,6 +174,7 @@ private:
     std::filesystem::path marker_ = "/run/twinsite-nfs-mount/" + name_;
     SystemClock clock_;
     process::SystemCommandRunner runner_;
+    process::LockedBackground keepalive_{marker_.parent_path() / ("." + name_), clock_};
 };
 
 } // namespace

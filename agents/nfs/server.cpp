@@ -4,10 +4,13 @@
 #include <twinsite/base/file.hpp>
 #include <twinsite/base/text.hpp>
 #include <twinsite/log/log.hpp>
+#include <twinsite/mirror/stop_guard.hpp>
 #include <twinsite/process/background.hpp>
+#include <twinsite/process/background_service.hpp>
 
 #include <fcntl.h>
 #include <fmt/format.h>
+#include <linux/capability.h>
 #include <sys/mount.h>
 #include <sys/stat.h>
 #include <sys/statvfs.h>
@@ -16,6 +19,7 @@
 #include <algorithm>
 #include <cerrno>
 #include <csignal>
+#include <utility>
 
 namespace twinsite::nfs {
 
@@ -25,7 +29,7 @@ namespace fs = std::filesystem;
 
 /// An upper bound: it ends when all recorded clients have returned.
 constexpr std::chrono::seconds grace_time{30};
-constexpr Milliseconds lease_poll{500};
+constexpr Milliseconds lease_poll{1000};
 constexpr Milliseconds address_poll{20};
 /// Then the monitor fails, and Pacemaker restarts the server.
 constexpr std::chrono::hours longest_address_wait{24};
@@ -173,20 +177,23 @@ process::LockedBackground lease_watcher(const std::string& name, const Host& hos
     return {runtime_directory(name) / "lease-watcher", host.clock};
 }
 
-/// The kernel first checks the leases after the full grace time, even if the period ends early.
-void watch_first_leases(const std::string& name, const Host& host) {
+/// Until the server stops, or its threads do.
+void watch_leases(const std::string& name, const Host& host) {
     const Status began = lease_watcher(name, host).begin([&] {
-        const Host own{host.runner, host.clock, Deadline::after(host.clock, grace_time)};
-        poll_until(own.clock, own.deadline, lease_poll, [&] {
-            if (const Status done =
-                    expire_fenced_hosts(runtime_directory(name) / "nfsd/clients", own);
-                !done) {
-                log::info("cannot release the locks of failed hosts: {}", done.error().message);
+        const process::BackgroundService service(fmt::format("nfs-server({})", name),
+                                                 {CAP_DAC_OVERRIDE}); // for Pacemaker's sockets
+        std::string reported;
+        while (has_server_threads(name)) {
+            const Status done = expire_silent_hosts(
+                name, runtime_directory(name) / "nfsd/clients",
+                {host.runner, host.clock, Deadline::after(host.clock, membership_timeout)});
+            if (!done && std::exchange(reported, done.error().message) != done.error().message) {
+                log::warning("cannot release the locks of failed hosts: {}", reported);
             }
-            return false;
-        });
+            host.clock.pause(lease_poll);
+        }
     });
-    if (!began) {
+    if (!began && began.error().kind != ErrorKind::conflict) {
         log::warning("the locks of failed hosts may expire late: {}", began.error().message);
     }
 }
@@ -222,7 +229,7 @@ Status serve_once_reachable(const Server& server, const Host& host) {
         const Status serving = in_server_namespaces(
             server, [&] { return restart_threads_at_address(server, host.clock); });
         if (serving) {
-            watch_first_leases(server.name, host);
+            watch_leases(server.name, host);
         } else {
             log::error("cannot start the NFS server: {}", serving.error().message);
         }
@@ -233,7 +240,14 @@ Status suspend_without_address(const Server& server, const Host& host) {
     bool reachable = true;
     TRY(in_server_namespaces(
         server, [&] { return has_address(server).map([&](bool has) { reachable = has; }); }));
-    return reachable ? Status() : serve_once_reachable(server, host);
+    if (!reachable) {
+        return serve_once_reachable(server, host);
+    }
+    if (const auto watcher = lease_watcher(server.name, host); watcher.outdated()) {
+        TRY(watcher.end(host.deadline, Milliseconds(0)));
+    }
+    watch_leases(server.name, host);
+    return {};
 }
 
 } // namespace
@@ -276,6 +290,12 @@ Status stop_server(const Server& server, const Host& host) {
     if (!TRY(server_exists(server.name))) {
         return {};
     }
+    const mirror::StopGuard guard(
+        {server.device},
+        [&](process::CommandRunner& runner, const TimeLimit& limit) {
+            return disconnect_network(server.name, {runner, limit.clock, limit.deadline});
+        },
+        host.deadline);
     const fs::path runtime = runtime_directory(server.name);
     const bool waited = address_watcher(server.name, host).alive();
     TRY(address_watcher(server.name, host).end(host.deadline, Milliseconds(0)));
@@ -316,6 +336,24 @@ Result<int> monitor_server(const Server& server, const Host& host) {
     const std::uint64_t used = usage.f_blocks - usage.f_bfree;
     const std::uint64_t usable = std::max<std::uint64_t>(1, used + usage.f_bavail);
     return static_cast<int>((used * 100 + usable - 1) / usable); // as df(1) does
+}
+
+Status remove_stale_locks(const Server& server, const Host& host) {
+    if (address_watcher(server.name, host).alive()) {
+        return {};
+    }
+    const auto nodes = TRY(
+        hosts_with_stale_locks(server.name, runtime_directory(server.name) / "nfsd/clients", host));
+    if (nodes.empty()) {
+        return {};
+    }
+    log::notice("restarting the server to remove the locks of guests that were killed on {}",
+                join(nodes, ", "));
+    TRY(serve_once_reachable(server, host));
+    for (const std::string& node : nodes) {
+        TRY(clear_stale_lock_report(server.name, node, host));
+    }
+    return {};
 }
 
 Status reload_exports(const Server& server) {

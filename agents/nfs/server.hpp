@@ -15,9 +15,9 @@
 namespace twinsite::nfs {
 
 inline constexpr const char* runtime_root = "/run/twinsite-nfs";
-/// The shortest that the kernel accepts. An expired client keeps its locks until another one asks
-/// for them (Linux 5.19), so a short outage costs nothing.
-inline constexpr std::chrono::seconds lease_time{10};
+/// The kernel discards the locks of an expired client whenever it reclaims memory, so a lease must
+/// outlast an outage. Hosts that no longer need their locks are expired explicitly.
+inline constexpr std::chrono::seconds lease_time{600};
 
 struct Server {
     std::string name;
@@ -45,13 +45,15 @@ struct Host {
 
 /// It begins to serve, and its grace period with it, as soon as its address has been added.
 Status start_server(const Server& server, const Host& host);
-/// Also removes what an interrupted start has left.
+/// Also removes what an interrupted start has left, and copes with a mirror that suspends I/O.
 Status stop_server(const Server& server, const Host& host);
 /// Whether any part of it exists on this node.
 Result<bool> server_exists(const std::string& name);
 /// Restarts helper daemons that have died, and suspends a server that has lost its address. Returns
 /// the percentage of the file system in use.
 Result<int> monitor_server(const Server& server, const Host& host);
+/// Restarts the server in place if hosts_with_stale_locks() has any. Running guests reclaim theirs.
+Status remove_stale_locks(const Server& server, const Host& host);
 Status reload_exports(const Server& server);
 
 /// Both do nothing without a device.
@@ -67,6 +69,8 @@ std::vector<std::filesystem::path> directory_entries(const std::filesystem::path
 /// A namespace with an interface on the storage network and a link to this host, but no address.
 Status create_network(const Server& server, const Host& host);
 Status remove_network(const std::string& name, const Host& host);
+/// Removes only the interfaces, so that no reply leaves the server any more.
+Status disconnect_network(const std::string& name, const Host& host);
 /// Runs WORK in that namespace, and under a host name that is the same on every node: clients
 /// reclaim their locks only from a server with the same name.
 Status in_server_namespaces(const Server& server, const std::function<Status()>& work);
@@ -76,8 +80,15 @@ Result<bool> has_address(const Server& server);
 /// Removes the nodes that have left the cluster from the DATABASE of nfsdcld, so that the grace
 /// period ends as soon as the others have reclaimed their locks.
 Status forget_lost_hosts(const std::filesystem::path& database, const Host& host);
-/// Releases the locks of the hosts that are silent and known to be down. CLIENTS is that directory
-/// of nfsd(7).
-Status expire_fenced_hosts(const std::filesystem::path& clients, const Host& host);
+/// Releases the locks of the silent hosts that are known to be down or have given up a guest, and
+/// forgets those without locks. CLIENTS is that directory of nfsd(7).
+Status expire_silent_hosts(const std::string& name, const std::filesystem::path& clients,
+                           const Host& host);
+/// The hosts that have reconnected with locks that no process may own; only a restart of the server
+/// removes those. None while a restart would cost a silent host its locks.
+Result<std::vector<std::string>> hosts_with_stale_locks(const std::string& name,
+                                                        const std::filesystem::path& clients,
+                                                        const Host& host);
+Status clear_stale_lock_report(const std::string& name, const std::string& node, const Host& host);
 
 } // namespace twinsite::nfs

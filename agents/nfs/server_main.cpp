@@ -92,6 +92,10 @@ ocf::Outcome monitor(const ocf::Request& request, const nfs::Server& server,
         if (const Status set = usage.set(std::to_string(*percent), soon); !set) {
             log::warning("cannot publish the usage: {}", set.error().message);
         }
+        if (const Status done = nfs::remove_stale_locks(server, {host.runner, host.clock, soon});
+            !done) {
+            log::warning("cannot check for stale locks: {}", done.error().message);
+        }
     }
     return ocf::Outcome::ok();
 }

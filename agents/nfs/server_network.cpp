@@ -67,6 +67,14 @@ Status connect_to(const network::IpAddress& peer, const std::vector<std::string>
         {.destination = peer, .prefix = peer.bits(), .interface = index, .source = source});
 }
 
+Status remove_host_link(const std::string& name, const Host& host) {
+    if (const std::string link = host_link_name(name); ::if_nametoindex(link.c_str()) != 0) {
+        const Status deleted = host.run({"ip", "link", "delete", link});
+        TRY(::if_nametoindex(link.c_str()) == 0 ? Status() : deleted);
+    }
+    return {};
+}
+
 } // namespace
 
 Status create_network(const Server& server, const Host& host) {
@@ -87,12 +95,19 @@ Status create_network(const Server& server, const Host& host) {
     return connect_to(server_ip, {link}, host_ip);
 }
 
+Status disconnect_network(const std::string& name, const Host& host) {
+    TRY(remove_host_link(name, host));
+    const std::string space = datastore::network_namespace(name);
+    const std::string nic = datastore::server_interface;
+    const std::string links = TRY(host.output_of({"ip", "-netns", space, "-brief", "link"}));
+    return links.find(nic) == std::string::npos
+               ? Status()
+               : host.run({"ip", "-netns", space, "link", "delete", nic});
+}
+
 Status remove_network(const std::string& name, const Host& host) {
     // The kernel dismantles a namespace later, but the host's route has to go now.
-    if (const std::string link = host_link_name(name); ::if_nametoindex(link.c_str()) != 0) {
-        const Status deleted = host.run({"ip", "link", "delete", link});
-        TRY(::if_nametoindex(link.c_str()) == 0 ? Status() : deleted);
-    }
+    TRY(remove_host_link(name, host));
     const std::string space = datastore::network_namespace(name);
     return ::access(("/run/netns/" + space).c_str(), F_OK) == 0
                ? host.run({"ip", "netns", "delete", space})

@@ -88,6 +88,14 @@ Status ping_server(const std::string& name, process::CommandRunner& runner,
 Status cancel_pending_writes(const std::vector<std::string>& disk_paths,
                              process::CommandRunner& runner, const Deadline& deadline,
                              const std::filesystem::path& table) {
+    std::vector<std::string> cancelled;
+    return cancel_pending_writes(disk_paths, runner, deadline, table, cancelled);
+}
+
+Status cancel_pending_writes(const std::vector<std::string>& disk_paths,
+                             process::CommandRunner& runner, const Deadline& deadline,
+                             const std::filesystem::path& table,
+                             std::vector<std::string>& cancelled) {
     const SystemClock clock;
     const auto mounts = TRY(mounted_datastores(table));
     for (const auto& mount : mounts) {
@@ -99,6 +107,7 @@ Status cancel_pending_writes(const std::vector<std::string>& disk_paths,
         const Milliseconds wait = std::min(longest_ping, deadline.left(clock) / 2);
         if ((disk_paths.empty() || std::ranges::any_of(disk_paths, is_on_it)) &&
             !ping_server(name, runner, deadline.within(clock, wait))) {
+            cancelled.push_back(name);
             TRY(fail_pending_requests(name, runner, deadline, table));
         }
     }

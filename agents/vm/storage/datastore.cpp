@@ -8,17 +8,32 @@
 #include <twinsite/log/log.hpp>
 
 #include <algorithm>
+#include <set>
 
 namespace twinsite::vm {
 
 namespace {
 
+/// Longer than the interval of the server's monitor.
+constexpr Milliseconds stale_locks_wait{15'000};
+
 Status cancel_datastore_writes(const Context& context, const StoppingGuest& guest) {
     if (guest.paths && guest.paths->empty()) {
         return {};
     }
-    return datastore::cancel_pending_writes(guest.paths.value_or(std::vector<std::string>()),
-                                            context.commands, context.request.deadline);
+    std::vector<std::string> cancelled;
+    const Status done = datastore::cancel_pending_writes(
+        guest.paths.value_or(std::vector<std::string>()), context.commands,
+        context.request.deadline, datastore::mount_table, cancelled);
+    for (const std::string& name : cancelled) {
+        const attrd::PrivateAttribute report{datastore::stale_locks_attribute(name),
+                                             context.commands};
+        if (const Status told = report.set(context.request.node(), "yes", briefly(context));
+            !told) {
+            log::warning("datastore {} may keep the guest's locks: {}", name, told.error().message);
+        }
+    }
+    return done;
 }
 
 class DatastoreStorage final : public HostStorage {
@@ -44,6 +59,27 @@ public:
                                    [](const auto& each) { return each.first; });
         }
         return hosts;
+    }
+
+    /// The previous instance's locks would fail the start.
+    Status attach(const Context& context, const Definition& definition,
+                  const Deadline& deadline) const override {
+        std::set<std::string> servers;
+        for (const std::string& path : host_disk_paths(definition)) {
+            servers.insert(server_of(context, path));
+        }
+        servers.erase("");
+        const Deadline soon = deadline.within(
+            context.clock, std::min(stale_locks_wait, deadline.left(context.clock) / 2));
+        for (const std::string& server : servers) {
+            poll_until(context.clock, soon, Milliseconds(500), [&] {
+                return attrd::values_of(datastore::stale_locks_attribute(server), context.commands,
+                                        soon)
+                    .value_or(attrd::Values())
+                    .empty();
+            });
+        }
+        return {};
     }
 
     [[nodiscard]] bool has_expiring_locks() const override { return true; }

@@ -41,4 +41,10 @@ inline std::string reachable_attribute(std::string_view name) {
     return std::string("twinsite-reachable-").append(name);
 }
 
+/// The private node attribute of a host that has cancelled requests, so that the server may hold
+/// locks that no process owns. The serving node deletes it when they are gone.
+inline std::string stale_locks_attribute(std::string_view name) {
+    return std::string("twinsite-stale-locks-").append(name);
+}
+
 } // namespace twinsite::datastore

@@ -29,5 +29,10 @@ Status ping_server(const std::string& name, process::CommandRunner& runner,
 Status cancel_pending_writes(const std::vector<std::string>& disk_paths,
                              process::CommandRunner& runner, const Deadline& deadline,
                              const std::filesystem::path& table = mount_table);
+/// The same. Adds their names to CANCELLED, because unlock requests are lost, too.
+Status cancel_pending_writes(const std::vector<std::string>& disk_paths,
+                             process::CommandRunner& runner, const Deadline& deadline,
+                             const std::filesystem::path& table,
+                             std::vector<std::string>& cancelled);
 
 } // namespace twinsite::datastore

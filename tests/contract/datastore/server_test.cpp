@@ -46,7 +46,7 @@ protected:
                                               "\nname: \"Linux NFSv4.2 " + name + "\"\n"));
         SystemClock clock;
         const nfs::Host host{*this, clock, Deadline::after(clock, Milliseconds(9000))};
-        EXPECT_EQ(nfs::expire_fenced_hosts(clients.path(), host).has_value(), fenced.ok());
+        EXPECT_EQ(nfs::expire_silent_hosts("store", clients.path(), host).has_value(), fenced.ok());
         return read_file(client / "ctl").value() == "expire\n";
     }
 

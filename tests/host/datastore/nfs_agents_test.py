@@ -1,6 +1,7 @@
 """The NFS agents with a real kernel. The node serves and mounts; a network namespace is a second host, "other"."""
 
 import os
+import select
 import subprocess
 import time
 import unittest
@@ -24,6 +25,16 @@ CIB = """<cib validate-with="pacemaker-3.7" epoch="1" num_updates="0" admin_epoc
     </resources><constraints/></configuration><status>
     <node_state id="1" uname="solo" in_ccm="true" crmd="online" join="member" expected="member"/>
     <node_state id="2" uname="other" in_ccm="false" expected="member"/></status></cib>"""
+
+
+# Knows one attribute: which host reports stale locks.
+REPORT = Path("/run/stale-locks")
+ATTRD = f"""#!/bin/sh
+case "$*" in
+*--query*stale-locks*) [ ! -e {REPORT} ] || echo "host=\\"$(cat {REPORT})\\" value=\\"yes\\"" ;;
+*stale-locks*--delete*) rm -f {REPORT} ;;
+esac
+"""
 
 
 def sh(line, check=True):
@@ -89,6 +100,8 @@ def setUpModule():
     for name, text in {"topology.json": TOPOLOGY, "a.xml": DOMAIN, "cib.xml": CIB}.items():
         Path("/etc/twinsite", name).write_text(text)
     os.environ["CIB_file"] = "/etc/twinsite/cib.xml"
+    Path("/usr/local/sbin/attrd_updater").write_text(ATTRD)
+    Path("/usr/local/sbin/attrd_updater").chmod(0o755)
 
 
 class Datastores(unittest.TestCase):
@@ -210,8 +223,15 @@ class Datastores(unittest.TestCase):
         guest.kill()
         self.assertTrue(eventually(lambda: not is_mounted(ONE), 10))
 
-    def test_an_isolated_host_loses_its_lock_and_writes_no_more(self):
+    def test_an_isolated_host_keeps_its_lock_on_a_server_that_is_short_of_memory(self):
         guest = self.isolated_guest()
+        self.monitor_without_address(25)
+        self.reconnect_other()
+        self.assert_lock_is_kept(guest)
+
+    def test_an_isolated_host_that_gives_up_a_guest_loses_its_lock_and_writes_no_more(self):
+        guest = self.isolated_guest()
+        REPORT.write_text("other")
         self.assertTrue(eventually(lambda: can_write(f"{ONE}/a.qcow2"), 15))
         self.reconnect_other()
         self.assertFalse(self.writes(guest))
@@ -219,13 +239,17 @@ class Datastores(unittest.TestCase):
 
     def test_a_host_that_is_fenced_just_after_a_move_loses_its_lock(self):
         self.isolated_guest(after_move=True)
-        self.assertFalse(eventually(lambda: can_write(f"{ONE}/a.qcow2"), 10))
         cib = Path(os.environ["CIB_file"])
         self.addCleanup(cib.write_text, CIB)
+        # What a new DC records for a node beyond a network partition.
+        history = '<lrm id="2"><lrm_resources><lrm_resource id="vm_a" class="ocf" type="vm"/></lrm_resources></lrm>'
+        cib.write_text(CIB.replace('"false" expected="member"/>', f'"false" expected="down">{history}</node_state>'))
+        self.assertFalse(eventually(lambda: can_write(f"{ONE}/a.qcow2"), 10))
         cib.write_text(CIB.replace('"false" expected="member"', '"false" expected="down"'))
         self.assertTrue(eventually(lambda: can_write(f"{ONE}/a.qcow2"), 5))
 
-    def test_a_forced_unmount_cancels_the_writes_of_a_killed_guest(self):
+    def kill_isolated_guest(self):
+        """As the VM agent does."""
         guest = self.isolated_guest()
         guest.stdin.write("write -P 1 0 4k\n")
         time.sleep(1)
@@ -233,10 +257,51 @@ class Datastores(unittest.TestCase):
         self.addCleanup(os.close, os.open("/mnt/other", os.O_PATH))
         force = "! umount --force --no-canonicalize --internal-only /mnt/other"
         self.assertTrue(eventually(lambda: sh(force) and guest.poll() is not None, 5))
+        REPORT.write_text("other")
+
+    def test_a_forced_unmount_cancels_the_writes_of_a_killed_guest(self):
+        self.kill_isolated_guest()
         self.assertTrue(eventually(lambda: can_write(f"{ONE}/a.qcow2"), 15))
         self.reconnect_other()
         time.sleep(5)
         sh(f"qemu-io -n -c 'read -P 7 0 4k' {ONE}/a.qcow2")
+
+    def test_a_host_that_returns_at_once_keeps_no_lock_of_a_killed_guest(self):
+        sh(f"mkdir {ONE}/second && qemu-img create -f qcow2 {ONE}/second/a.qcow2 1M")
+        bystander = self.guest(f"{ONE}/second")
+        self.kill_isolated_guest()
+        self.reconnect_other()
+        sh("stat -f /mnt/other")
+        agent("nfs-server", "monitor", "one", CRM_meta_on_node="solo")
+        sh("stat -f /mnt/other")
+        self.assertTrue(eventually(lambda: can_write(f"{ONE}/a.qcow2"), 15))
+        self.assertTrue(self.writes(bystander) and not REPORT.exists())
+        self.assertFalse(can_write(f"{ONE}/second/a.qcow2"))
+
+    def test_a_busy_server_stops_while_its_mirror_is_suspended_manually(self):
+        guest = self.guest(ONE)
+        sh("drbdadm suspend-io one")
+        self.addCleanup(sh, "drbdadm resume-io one")
+        guest.stdin.write("write -P 5 0 4k\n")
+        time.sleep(1)
+        withdraw("one")
+        serve("one")
+        self.assertIn("wrote", guest.stdout.readline())
+        sh(f"qemu-io -rU -n -c 'read -P 5 0 4k' {ONE}/a.qcow2")
+
+    def test_a_write_that_a_handover_drops_is_repeated_on_the_next_server(self):
+        guest = self.guest(ONE)
+        sh("drbdadm suspend-io one && mkdir -p /run/twinsite/mirror && printf 999999999 >/run/twinsite/mirror/one.handover")
+        self.addCleanup(sh, "rm -f /run/twinsite/mirror/one.*; drbdadm resume-io one")
+        guest.stdin.write("write -P 5 0 4k\n")
+        time.sleep(1)
+        self.assertIn("dropping suspended writes", agent("nfs-server", "stop", "one"))
+        self.assertEqual(select.select([guest.stdout], [], [], 1)[0], [])
+        agent("vip", "stop", "one")
+        sh("drbdadm secondary one && drbdadm attach one && drbdadm primary --force one")
+        serve("one")
+        self.assertIn("wrote", guest.stdout.readline())
+        sh(f"qemu-io -rU -n -c 'read -P 5 0 4k' {ONE}/a.qcow2")
 
     def test_an_image_is_restored_and_rolled_back(self):
         image = f"{ONE}/a.qcow2"
