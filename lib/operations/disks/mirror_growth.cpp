@@ -1,5 +1,6 @@
 #include "lib/operations/disks/zeroed_extents.hpp"
 
+#include <twinsite/base/growth_lock.hpp>
 #include <twinsite/base/text.hpp>
 #include <twinsite/base/tool_commands.hpp>
 #include <twinsite/deploy/disk_preparation.hpp>
@@ -8,6 +9,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <set>
 
 namespace twinsite::operations {
 
@@ -58,13 +60,42 @@ Result<GrowthSurvey> survey_mirror_size(NodeSessions& nodes, const NamedDisk& di
     return GrowthSurvey{promoted, bytes};
 }
 
-Status survey_growth_space(NodeSessions& nodes, const NamedDisk& disk, GrowthSurvey& survey) {
+/// The agent starts no further run on this volume while its growth lock is held.
+Status await_verification(NodeSessions& nodes, const NamedDisk& disk, Session& promoted) {
+    const auto query = drbdadm::command(
+        {disk.lun->mirror.drbd == "9" ? "status" : "cstate",
+         fmt::format("{}/{}", disk.lun->name, disk.lun->drbd_volume(*disk.volume))});
+    const auto is_verifying = [&]() -> Result<bool> {
+        for (const site::Replica& replica : disk.volume->replicas) {
+            Session* node = TRY(nodes.open(replica.node));
+            TRY(node->keep_alive());
+        }
+        return TRY(promoted.run(query)).find("Verify") != std::string::npos;
+    };
+    Environment& env = nodes.env();
+    Result<bool> verifying = false;
+    poll_until(env.clock, env.deadline(longest_growth_silence), Milliseconds(1000), [&] {
+        verifying = is_verifying();
+        return !verifying.value_or(false);
+    });
+    return TRY(verifying) ? fail(ErrorKind::timeout,
+                                 disk.volume->device + " is being verified; try again later")
+                          : Status();
+}
+
+Status survey_growth_space(NodeSessions& nodes, const NamedDisk& disk, GrowthSurvey& survey,
+                           const ExtentRanges& zeroed = {}) {
     TRY(check_resizable(*survey.promoted, *disk.lun, *disk.volume));
     for (const site::Replica& replica : disk.volume->replicas) {
         Session* node = TRY(nodes.open(replica.node));
         survey.lvm[replica.node] = TRY(lvm_on(*node));
     }
-    survey.stale_bytes = TRY(deploy::check_growth(*disk.volume, survey.lvm, survey.old_bytes));
+    std::set<std::string> zeroed_nodes;
+    for (const auto& each : zeroed) {
+        zeroed_nodes.insert(each.first);
+    }
+    survey.stale_bytes =
+        TRY(deploy::check_growth(*disk.volume, survey.lvm, survey.old_bytes, zeroed_nodes));
     return {};
 }
 
@@ -110,20 +141,21 @@ Result<std::int64_t> grow_mirror(Machines& machines, const site::Topology& topol
     NodeSessions nodes(env);
     for (const site::Replica& replica : volume.replicas) { // a killed run may still be cleaning up
         Session* node = TRY(nodes.open(replica.node));
-        TRY(node->lock(fmt::format("/run/twinsite-grow-{}.lock", volume.drbd_minor()),
-                       longest_growth_silence));
+        TRY(node->lock(growth_lock_file(volume.drbd_minor()), longest_growth_silence));
     }
     GrowthSurvey survey = TRY(survey_mirror_size(nodes, disk));
     if (steps.size() == 1 && survey.old_bytes >= volume.size_mib << 20) {
         env.step_had_no_effect = false;
         return survey.old_bytes; // an interrupted run has done this part
     }
+    TRY(disk.lun->mirror.verify_days > 0 ? await_verification(nodes, disk, *survey.promoted)
+                                         : Status());
     TRY(remove_zeroing_volumes(nodes, volume));
     TRY(survey_growth_space(nodes, disk, survey));
     ExtentRanges zeroed = TRY(zero_free_extents(nodes, volume, survey.lvm));
     if (!zeroed.empty()) { // that may have taken hours
         survey = TRY(survey_mirror_size(nodes, disk));
-        TRY(survey_growth_space(nodes, disk, survey));
+        TRY(survey_growth_space(nodes, disk, survey, zeroed));
     }
     env.step_had_no_effect = false;
     const Session::Words resize = steps.back().program.argv;

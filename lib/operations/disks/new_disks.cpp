@@ -1,4 +1,5 @@
 #include <twinsite/base/text.hpp>
+#include <twinsite/deploy/backing_disk_rules.hpp>
 #include <twinsite/deploy/lvm_filter.hpp>
 #include <twinsite/deploy/thin_pool.hpp>
 #include <twinsite/operations/disks/new_disks.hpp>
@@ -201,6 +202,30 @@ Status add_lvm_filter_step(std::vector<deploy::Step>& steps, Machines& machines,
     return {};
 }
 
+Status add_udev_step(std::vector<deploy::Step>& steps, Machines& machines,
+                     const site::Topology& topology, const std::string& node) {
+    const std::string rules = deploy::backing_disk_rules(topology, node);
+    if (rules.empty()) {
+        return {};
+    }
+    const auto installed = TRY(machines.run(
+        disk_step({node, deploy::backing_disk_rules_file}, "read the udev rules", {"cat"})));
+    if (installed.out == rules) {
+        return {};
+    }
+    const std::string tool = "/usr/sbin/update-initramfs";
+    const bool has_tool =
+        TRY(machines.run(disk_step({node, tool}, "find update-initramfs", {"test", "-x"}))).ok();
+    deploy::Step step{node, "hide the backing disks from udev", {{tool, "-u"}, {}}};
+    step.program.timeout = std::chrono::minutes(10);
+    if (!has_tool) {
+        step.program.argv = {"sync", deploy::backing_disk_rules_file};
+    }
+    step.files = {{.path = deploy::backing_disk_rules_file, .content = rules, .mode = 0644}};
+    steps.push_back(std::move(step));
+    return {};
+}
+
 } // namespace
 
 NewDisks::NewDisks(Machines& machines, const site::Topology& topology, std::set<std::string> named)
@@ -248,6 +273,7 @@ Status NewDisks::check() {
         TRY(report.disks.empty() && !multipath
                 ? Status()
                 : add_lvm_filter_step(filter_steps_, machines_, topology_, node));
+        TRY(add_udev_step(filter_steps_, machines_, topology_, node));
     }
     joins_ = !TRY(steps_to_join(machines_, topology_, proven_reports())).empty();
     return {};

@@ -260,6 +260,10 @@ TEST_F(StorageRules, growth_is_checked_on_every_replica) {
         return check_growth(volume(), survey.lvm, drbd_data_bytes(68 * one_mib)).value_or(-1);
     };
     EXPECT_EQ(grow_to(164), 0);
+    EXPECT_EQ(check_growth(volume(), survey.lvm, drbd_data_bytes(68 * one_mib), {"rz1-a"}), 0);
+    EXPECT_EQ(check_growth(volume(), survey.lvm, drbd_data_bytes(68 * one_mib), {"rz1-a", "rz2-a"}),
+              40960)
+        << "zeroed extents need no resync";
     EXPECT_EQ(grow_to(165), -1);
     survey.lvm["rz2-a"] = Lvm(lvs_line("red", 68) + lvs_line("s", 16, "LVM2_ORIGIN=red"));
     EXPECT_EQ(grow_to(80), -1);
