@@ -5,8 +5,8 @@ twinsite_library(
   daemon_service
   SOURCES event_loop.cpp health.cpp health_watch.cpp host_facts.cpp host_faults.cpp host_needs.cpp host_readiness.cpp
           instance_host.cpp instance_survey.cpp instance_watch.cpp instances.cpp
-          kernel_events.cpp mailbox.cpp manual_moves.cpp metrics.cpp metrics_server.cpp options.cpp sensors.cpp smart.cpp
-          readiness_watch.cpp start_retry.cpp watch.cpp watchlist.cpp
+          kernel_events.cpp mailbox.cpp manual_moves.cpp metrics.cpp metrics_server.cpp network_ports.cpp options.cpp
+          sensors.cpp smart.cpp readiness_watch.cpp start_retry.cpp uplink_watch.cpp watch.cpp watchlist.cpp
   LINK twinsite_alerts twinsite_attrd twinsite_config twinsite_daemon twinsite_deploy twinsite_executor twinsite_grant twinsite_guard
        twinsite_hypervisor twinsite_log twinsite_multipath twinsite_network twinsite_process twinsite_xml
   PRIVATE PkgConfig::libqb PkgConfig::microhttpd nlohmann_json::nlohmann_json)

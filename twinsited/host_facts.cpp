@@ -117,7 +117,7 @@ HostFacts read_host_facts(const HostConfiguration& host) {
             facts.missing_bridges.insert(each.first);
         }
     }
-    if (!host.needs.storage_addresses.empty()) {
+    if (!host.needs.storage_addresses.empty() || host.storage_address) {
         // A dump fails if an address changes meanwhile.
         for (int attempt = 0; attempt < 2 && !facts.addresses; ++attempt) {
             if (auto addresses = read_own_addresses()) {

@@ -98,6 +98,11 @@ std::vector<HostFault> host_faults(const HostNeeds& needs, const HostFacts& fact
                  bridge_grace});
         }
     }
+    for (const std::string& bridge : facts.lost_uplinks) {
+        faults.push_back(
+            {fmt::format("the bridge {} has no working uplink; restore its link", bridge),
+             uplink_grace});
+    }
     if (facts.addresses) {
         add_link_faults(needs, facts, *facts.addresses, faults);
     }

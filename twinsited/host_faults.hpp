@@ -11,6 +11,9 @@
 
 namespace twinsite::daemon {
 
+/// Longer than a switch port takes to come back, and than the other hosts take to report the same.
+inline constexpr Milliseconds uplink_grace{15'000};
+
 struct HostFault {
     std::string text; ///< one line with the cause and the remedy
     /// It makes a working host unready only after this time.
@@ -34,6 +37,7 @@ struct HostFacts {
     std::optional<std::vector<Address>> addresses{};
     std::optional<network::IpAddress> storage_address{}; ///< according to the topology
     std::set<std::string> unreached_luns{};              ///< that other hosts reach
+    std::set<std::string> lost_uplinks{}; ///< bridges that another host has an uplink for
 };
 
 /// The most basic fault comes first.

@@ -52,6 +52,7 @@ void query_pacemaker(ReadinessWatch::State& state, const HostConfiguration* host
     const std::string& value = (*values)[host != nullptr ? host->node : system.nodename];
     if (!state.published || state.published->state != value) {
         state.published = Readiness{value, "unknown"};
+        state.uplinks.forget();
     }
     if (host != nullptr) {
         state.unreached_luns = read_unreached_luns(*host, runner, deadline);
@@ -62,7 +63,7 @@ void query_pacemaker(ReadinessWatch::State& state, const HostConfiguration* host
 ReadinessWatch::State play_readiness_round(ReadinessWatch::State state,
                                            const HostConfiguration* host,
                                            const std::optional<std::set<std::string>>& silent) {
-    const SystemClock clock;
+    SystemClock clock;
     process::SystemCommandRunner runner;
     const Deadline deadline = Deadline::after(clock, readiness_round_timeout);
     query_pacemaker(state, host, runner, deadline);
@@ -72,6 +73,10 @@ ReadinessWatch::State play_readiness_round(ReadinessWatch::State state,
         HostFacts facts = read_host_facts(*host);
         facts.silent_libvirts = *silent;
         facts.unreached_luns = state.unreached_luns;
+        if (state.published) {
+            facts.lost_uplinks =
+                look_at_ports(state.uplinks, *host, facts, runner, {clock, deadline});
+        }
         state.faults = host_faults(host->needs, facts);
         faults = state.faults;
         delay = host->delay;
@@ -196,6 +201,10 @@ void ReadinessWatch::withdraw(process::CommandRunner& runner) {
             state_ = ended->value_or(state_);
         }
         round_.reset();
+    }
+    if (SystemClock clock; state_.published && configuration_) {
+        state_.uplinks.withdraw(configuration_->node, runner,
+                                {clock, Deadline::after(clock, readiness_patience)});
     }
     if (state_.published && state_.published->state == readiness::unready) {
         // If Pacemaker has stopped, the attribute is gone already.

@@ -4,6 +4,7 @@
 
 #include "twinsited/host_facts.hpp"
 #include "twinsited/host_readiness.hpp"
+#include "twinsited/uplink_watch.hpp"
 
 #include <twinsite/base/bounded.hpp>
 
@@ -41,6 +42,7 @@ public:
         std::string attribute_daemon{};
         TimePoint attribute_daemon_since{};
         TimePoint query_due{};
+        UplinkWatch uplinks{};
     };
 
 private:

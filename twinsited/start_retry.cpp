@@ -1,6 +1,7 @@
 #include "twinsited/start_retry.hpp"
 
 #include <twinsite/base/text.hpp>
+#include <twinsite/grant/domain.hpp>
 #include <twinsite/log/log.hpp>
 #include <twinsite/xml/document.hpp>
 
@@ -42,8 +43,9 @@ std::vector<std::string> retryable_vms(const xml::Element& status, const std::st
     }
     std::set<std::string> failed;
     for (const xml::Element& failure : status.child("failures").children("failure")) {
-        if (failure.attribute("node") == node &&
-            failure.attribute("exitreason").starts_with("storage is unavailable")) {
+        const std::string reason = failure.attribute("exitreason");
+        if (failure.attribute("node") == node && (reason.starts_with("storage is unavailable") ||
+                                                  reason.starts_with(grant::refusal_prefix))) {
             failed.insert(failure.attribute("op_key"));
         }
     }

@@ -2,6 +2,7 @@
 #include "lib/operations/vms/migration_states.hpp"
 
 #include <twinsite/arbiter/self_fencing.hpp>
+#include <twinsite/base/readiness.hpp>
 #include <twinsite/base/text.hpp>
 #include <twinsite/operations/inspection.hpp>
 #include <twinsite/operations/json.hpp>
@@ -255,6 +256,29 @@ void explain_reboot_stays(const site::ClusterSnapshot& snapshot, StatusReport& r
     }
 }
 
+/// A matter of design, so "status" does not repeat it.
+void add_single_port_findings(const site::Topology& topology, const site::ClusterState& state,
+                              StatusReport& report) {
+    for (const site::NodeState& node : state.nodes) {
+        const auto links = node.attributes.find(readiness::links_attribute);
+        if (links == node.attributes.end() ||
+            std::ranges::none_of(topology.luns, [&](const site::Lun& lun) {
+                return lun.has_replica_on(node.name);
+            })) {
+            continue;
+        }
+        for (const std::string& word : split(links->second)) {
+            if (word.starts_with(readiness::single_port)) {
+                report.findings.push_back({"replication-single-port", site::Severity::notice,
+                                           node.name,
+                                           fmt::format("replication depends on the only port of {}",
+                                                       printable(word.substr(word.find(':') + 1))),
+                                           "Use a bond with ports on two switches."});
+            }
+        }
+    }
+}
+
 } // namespace
 
 Result<StatusReport> read_status(Environment& env, const site::Topology& topology, bool all_nodes) {
@@ -278,6 +302,7 @@ Result<StatusReport> read_status(Environment& env, const site::Topology& topolog
         auto compared = compare_nodes(env, topology);
         std::ranges::move(compared.findings, std::back_inserter(report.findings));
         report.not_compared = std::move(compared.left_out);
+        add_single_port_findings(topology, snapshot.state, report);
     }
     if (!paths) {
         report.not_compared.push_back("storage paths not checked: " + paths.error().message);

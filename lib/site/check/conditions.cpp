@@ -4,6 +4,7 @@
 #include "lib/site/model/ours.hpp"
 #include "lib/site/status/site_map_parts.hpp"
 
+#include <twinsite/base/readiness.hpp>
 #include <twinsite/base/text.hpp>
 #include <twinsite/site/check.hpp>
 #include <twinsite/site/ids.hpp>
@@ -180,6 +181,21 @@ void check_node_state(const NodeEntry& entry, const ClusterState& state,
     }
 }
 
+void check_bonds(const ClusterState& state, const std::string& node,
+                 std::vector<Finding>& findings) {
+    for (const std::string& word :
+         split(member_attribute(state, node, readiness::links_attribute))) {
+        if (word.starts_with(readiness::degraded_bond)) {
+            const std::string bond = printable(word.substr(word.find(':') + 1));
+            findings.push_back(
+                {"bond-degraded", Severity::warning, node,
+                 fmt::format("a port of {} on {} is down", bond, node),
+                 fmt::format("Check the cable and the switch port; see /proc/net/bonding/{}.",
+                             bond)});
+        }
+    }
+}
+
 void check_cluster_links(const SiteMap& map, std::vector<Finding>& findings) {
     for (const Peer& peer : peers_of(map)) {
         // Without any link, the node itself is reported.
@@ -212,6 +228,17 @@ void check_copy_conditions(const LunEntry& lun, const ClusterState& state, std::
             flapping ||
             (copy.running &&
              member_attribute(state, copy.node, "mirror-link-" + name).starts_with("flapping"));
+        if (const std::string fault = member_attribute(state, copy.node, "mirror-unfit-" + name);
+            !fault.empty() && copy.running) {
+            const bool link = fault == "no-carrier";
+            findings.push_back(
+                {"replica-cannot-serve", Severity::warning, mirror_id(name),
+                 fmt::format("{} cannot serve {}: {}", copy.node, name,
+                             link ? "its storage interface has no carrier"
+                                  : "its grant service does not work"),
+                 link ? "Check the cable and the switch port."
+                      : fmt::format("See the system log and the grant key on {}.", copy.node)});
+        }
         if (const std::int64_t percent = copy.pool_percent.value_or(0); percent > 90) {
             const bool full = percent >= 100;
             findings.push_back(
@@ -297,6 +324,7 @@ std::vector<Finding> check_infrastructure(const ClusterState& state, const SiteM
     for (const NodeEntry& node : map.nodes) {
         if (!is_beyond_cut(map, node.node->name)) {
             check_node_state(node, state, findings);
+            check_bonds(state, node.node->name, findings);
         }
     }
     check_cluster_links(map, findings);

@@ -34,6 +34,9 @@ struct Scores {
     int vm_usable = 3;
     /// Against the host of a VM to be avoided: more than host and stickiness, less than a site.
     int vm_apart = 40;
+    /// For every host whose guests have their network: more than a VM's other preferences together,
+    /// and less than the back-off after a failed migration.
+    int vm_connected = 1400;
     int lun_home = 200;
     /// Beside lun_home, while the failback window is open; beside vm_home where VMs do not follow.
     int home_in_window = 1000;

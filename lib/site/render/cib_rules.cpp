@@ -115,16 +115,16 @@ void add_lowered_preferences(const Topology& topology, const std::vector<std::st
 
 /// It adds to the other hosts, because Pacemaker runs nothing on a node with a negative score. "ne"
 /// also holds where the attribute is not set.
-Xml usable_hosts(const Topology& topology, const Scores& scores) {
+Xml unless_host_is(const Topology& topology, std::string_view name, int score,
+                   std::string_view attribute, std::string_view value) {
     std::vector<std::string> resources;
     resources.reserve(topology.vms.size());
     for (const Vm& vm : topology.vms) {
         resources.push_back(vm_id(vm.name));
     }
-    const std::string id = fmt::format("{}usable", readiness_prefix);
-    return rule_for_resources(
-        id, std::move(resources), scores.vm_usable, "and",
-        {attribute_expression(id + ".expr", readiness::attribute, "ne", readiness::unready)});
+    const std::string id = fmt::format("{}{}", readiness_prefix, name);
+    return rule_for_resources(id, std::move(resources), score, "and",
+                              {attribute_expression(id + ".expr", attribute, "ne", value)});
 }
 
 } // namespace
@@ -152,7 +152,10 @@ void add_placement_rules(const Topology& topology, const std::vector<std::string
     }
     if (!topology.vms.empty()) {
         add_lowered_preferences(topology, hosts, scores, constraints);
-        constraints.add(usable_hosts(topology, scores));
+        constraints.add(unless_host_is(topology, "usable", scores.vm_usable, readiness::attribute,
+                                       readiness::unready));
+        constraints.add(unless_host_is(topology, "uplink", scores.vm_connected,
+                                       readiness::uplink_attribute, readiness::uplink_lost));
     }
 }
 

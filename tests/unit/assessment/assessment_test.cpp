@@ -187,6 +187,8 @@ TEST_F(Assess, node_attributes_of_the_agents_and_the_daemon) {
     const std::vector<std::array<std::string, 3>> cases{
         {"mirror-link-red", "flapping", "warning: mirror-link-flapping mirror_red"},
         {"mirror-verified-red", "1700000000", "ok: mirror-not-verified mirror_red"},
+        {"mirror-unfit-red", "no-carrier", "warning: replica-cannot-serve mirror_red"},
+        {"twinsite-links", "degraded:bond0", "warning: bond-degraded rz1-a"},
         {"twinsite-instances", "future:x : stray:vm_cyan", "error: vm-stray-instance vm_cyan"},
         {"twinsite-instances", "revoked:vm_cyan", "error: vm-grant-lost vm_cyan"},
         {"twinsite-instances", "missing:vm_cyan", "error: vm-grant-lost vm_cyan"},

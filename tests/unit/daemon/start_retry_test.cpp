@@ -36,6 +36,7 @@ std::string start_cleanups(const std::string& from, const std::string& to) {
 TEST(StartRetry, clears_the_local_start_failure_of_a_vm_that_runs_nowhere) {
     EXPECT_EQ(start_cleanups("", ""),
               "crm_resource --cleanup --resource=vm_x --node=a --operation=start");
+    EXPECT_EQ(start_cleanups("storage is unavailable", "no grant"), start_cleanups("", ""));
 }
 
 TEST(StartRetry, leaves_every_other_failure) {

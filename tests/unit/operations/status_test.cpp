@@ -35,6 +35,20 @@ TEST(ReadStatus, shows_an_operation_until_it_is_finished) {
     EXPECT_TRUE(findings().empty());
 }
 
+TEST(ReadStatus, reports_replication_over_one_port_only_in_a_check) {
+    const testing::HealthyCluster healthy;
+    testing::FakeEnvironment fake(testing::example_text());
+    fake.cluster.cib = healthy.snapshot.cib;
+    fake.cluster.state = healthy.snapshot.state;
+    const auto reported =
+        ::testing::Contains(::testing::Field(&site::Finding::code, "replication-single-port"));
+    EXPECT_THAT(read_status(fake.env, healthy.topology, true).value().findings,
+                ::testing::Not(reported));
+    fake.cluster.state.nodes.at(0).attributes["twinsite-links"] = "single:eth1";
+    EXPECT_THAT(read_status(fake.env, healthy.topology, true).value().findings, reported);
+    EXPECT_THAT(read_status(fake.env, healthy.topology).value().findings, ::testing::Not(reported));
+}
+
 TEST(ReadStatus, reports_a_watchdog_service_that_has_stopped) {
     testing::FakeEnvironment fake(testing::example_text());
     site::Topology topology = testing::example_topology();

@@ -243,8 +243,9 @@ TEST_P(EveryTopology, has_a_number_of_constraints_linear_in_what_it_holds) {
     const Xml cib = render_cib(topology);
     const std::size_t constraints =
         cib.child("configuration")->child("constraints")->children.size();
-    EXPECT_LE(constraints,
-              4 * topology.luns.size() + 10 * topology.vms.size() + 2 * topology.nodes.size());
+    constexpr std::size_t uplink_rule = 1;
+    EXPECT_LE(constraints, uplink_rule + 4 * topology.luns.size() + 10 * topology.vms.size() +
+                               2 * topology.nodes.size());
 }
 
 TEST_P(EveryTopology, headroom_is_what_it_says) {
