@@ -14,6 +14,8 @@ install(DIRECTORY ${PROJECT_SOURCE_DIR}/share/systemd/ DESTINATION lib/systemd/s
         PATTERN 10-sandbox.conf EXCLUDE)
 install(DIRECTORY ${PROJECT_SOURCE_DIR}/share/systemd/pacemaker.service.d/
         DESTINATION lib/systemd/system/pacemaker_remote.service.d PATTERN 60-* EXCLUDE)
+install(FILES ${PROJECT_SOURCE_DIR}/share/udev/59-twinsite-guest-data.rules DESTINATION lib/udev/rules.d)
+install(PROGRAMS ${PROJECT_SOURCE_DIR}/share/udev/initramfs-hook DESTINATION share/initramfs-tools/hooks RENAME twinsite)
 foreach(service load metrics site-map)
   install(FILES ${PROJECT_SOURCE_DIR}/share/systemd/10-sandbox.conf
           DESTINATION lib/systemd/system/twinsite-${service}.service.d)

@@ -160,13 +160,22 @@ Status check_preparation_space(const std::vector<DiskPreparation>& disks,
 
 Result<std::int64_t> check_growth(const site::Volume& volume, const std::map<std::string, Lvm>& lvm,
                                   std::int64_t old_bytes) {
+    return check_growth(volume, lvm, old_bytes, {});
+}
+
+Result<std::int64_t> check_growth(const site::Volume& volume, const std::map<std::string, Lvm>& lvm,
+                                  std::int64_t old_bytes, const std::set<std::string>& zeroed) {
+    // Thick volumes end at an extent, whose size may differ between the nodes.
+    constexpr std::int64_t extent_rounding = std::int64_t{32} << 20;
     const std::int64_t wanted = backing_bytes(volume);
     const std::int64_t metadata = wanted - (volume.size_mib << 20);
     bool all_thin = true;
+    bool all_zero = true;
     std::int64_t stale = 0;
     for (const site::Replica& at : volume.replicas) {
         const LogicalVolume* disk = lvm.at(at.node).find(at.disk);
         all_thin &= disk != nullptr && disk->starts_zeroed();
+        all_zero &= disk != nullptr && (disk->starts_zeroed() || zeroed.contains(at.node));
         stale = std::max(stale, disk == nullptr ? 0 : disk->bytes - old_bytes);
     }
     for (const site::Replica& at : volume.replicas) {
@@ -190,7 +199,7 @@ Result<std::int64_t> check_growth(const site::Volume& volume, const std::map<std
         }
     }
     // Nothing is known about space that was added to a disk earlier.
-    return all_thin && stale <= metadata ? stale : 0;
+    return all_zero && stale <= metadata + (all_thin ? 0 : extent_rounding) ? stale : 0;
 }
 
 std::int64_t backing_bytes(const site::Volume& volume) {

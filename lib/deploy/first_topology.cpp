@@ -1,6 +1,7 @@
 #include "lib/deploy/subnet.hpp"
 
 #include <twinsite/base/text.hpp>
+#include <twinsite/deploy/chap_secret.hpp>
 #include <twinsite/deploy/first_topology.hpp>
 #include <twinsite/deploy/node_files.hpp>
 
@@ -20,6 +21,7 @@ constexpr std::int64_t first_mirror_port = 7789;
 constexpr std::int64_t xen_overhead_mib = 128;
 constexpr std::int64_t first_max_downtime_ms = 2000;
 constexpr std::int64_t first_failback_delay_s = 120;
+constexpr std::int64_t first_verify_days = 30;
 
 template <typename... Arguments>
 auto unsuitable(fmt::format_string<Arguments...> format, Arguments&&... arguments) {
@@ -231,6 +233,9 @@ Status complete_luns(site::Topology& topology, const Reports& reports,
         lun.target.grant_port += fabrics.empty() ? 0 : index; // the LUNs share their portals
         lun.mirror.port = first_mirror_port + index++;
         lun.mirror.secret_file = mirror_secret_file;
+        lun.mirror.verify_days = first_verify_days;
+        lun.target.chap_secret_file = generated_chap_file;
+        lun.target.chap_user = lun.name;
         // The prefix of the names that LIO's own tools generate.
         lun.target.iqn =
             to_lower(fmt::format("iqn.2003-01.org.linux-iscsi.{}:{}", topology.cluster, lun.name));
@@ -314,6 +319,8 @@ Result<site::Topology> complete_topology(site::Topology topology, const Reports&
         topology.migration.max_downtime_ms = first_max_downtime_ms;
     }
     topology.policy.failback_delay = first_failback_delay_s;
+    topology.policy.pdu_before_bmc = std::ranges::any_of(
+        topology.nodes, [](const site::Node& node) { return node.bmc && !node.power.empty(); });
     return topology;
 }
 

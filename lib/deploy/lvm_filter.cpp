@@ -1,3 +1,5 @@
+#include "lib/deploy/disk_names.hpp"
+
 #include <twinsite/base/text.hpp>
 #include <twinsite/block/switch_name.hpp>
 #include <twinsite/deploy/lvm_filter.hpp>
@@ -5,7 +7,6 @@
 #include <twinsite/site/storage.hpp>
 
 #include <fmt/format.h>
-#include <regex.h>
 
 #include <algorithm>
 #include <cctype>
@@ -26,16 +27,6 @@ std::string_view lvm_setting(std::string_view settings, const std::string& name)
     return {};
 }
 
-bool path_matches(const std::string& path, const std::string& expression) {
-    regex_t compiled{};
-    if (::regcomp(&compiled, expression.c_str(), REG_EXTENDED | REG_NOSUB) != 0) {
-        return false;
-    }
-    const bool matches = ::regexec(&compiled, path.c_str(), 0, nullptr, 0) == 0;
-    ::regfree(&compiled);
-    return matches;
-}
-
 /// Each is "a" or "r", and an expression between two delimiters.
 std::vector<std::string> global_filter_rules(std::string_view settings) {
     auto rules = split(lvm_setting(settings, "global_filter"), "\"");
@@ -50,10 +41,6 @@ bool filter_rejects(const std::vector<std::string>& rules, const std::string& pa
         return path_matches(path, rule.substr(2, rule.size() - 3));
     });
     return first != rules.end() && first->starts_with('r');
-}
-
-bool has_unstable_name(const std::string& path) {
-    return path_matches(path, "^/dev/((sd|vd|hd|xvd)[a-z]|nvme|dm-|md[0-9]|loop)[^/]*$");
 }
 
 /// As patterns that end with "*".
@@ -87,9 +74,7 @@ std::vector<std::string> guest_devices_on(const site::Topology& topology, const 
                 continue;
             }
             devices.push_back(volume.device);
-            const bool is_logical_volume = std::ranges::count(at->disk, '/') == 3 &&
-                                           !path_matches(at->disk, "^/dev/(mapper|md|cciss)/");
-            if (!is_logical_volume || lvm_setting(settings, "scan_lvs") != "0") {
+            if (!names_logical_volume(at->disk) || lvm_setting(settings, "scan_lvs") != "0") {
                 devices.push_back(at->disk);
             }
         }

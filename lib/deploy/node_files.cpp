@@ -1,4 +1,5 @@
 #include <twinsite/base/file.hpp>
+#include <twinsite/deploy/chap_secret.hpp>
 #include <twinsite/deploy/node_files.hpp>
 #include <twinsite/site/domain_edit.hpp>
 #include <twinsite/site/render.hpp>
@@ -33,7 +34,7 @@ std::set<std::string> secrets_of(const site::Topology& topology, const site::Nod
         for (const site::Client& client : lun.target.clients) { // any member may distribute them
             files.insert(client.chap_secret_file);
         }
-        if (lun.has_replica_on(node.name)) {
+        if (lun.has_replica_on(node.name) || lun.target.chap_secret_file == generated_chap_file) {
             files.insert(lun.target.chap_secret_file);
         }
     }

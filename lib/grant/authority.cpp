@@ -98,11 +98,11 @@ Result<Reply> Authority::change(const Request& request, std::uint64_t seen) {
     // The client learns a new name only when the old one is gone from the record and the target.
     TRY(commit(std::move(change.record)));
     for (const Grant& held : change.removed) {
-        log::info("revoking LUN {} from {}", held.claim.lun, held.initiator);
+        log::info("revoking LUN {} from {}", held.claim.lun, held.owner);
     }
     TRY(gate_.enforce(stored_.record));
     for (const Grant& made : change.added) {
-        log::notice("granted LUN {} to {} as {}", made.claim.lun, made.owner, made.initiator);
+        log::notice("granted LUN {} to {}", made.claim.lun, made.owner);
     }
     return Reply{.enforced = policy_.enforced, .grants = std::move(change.added)};
 }

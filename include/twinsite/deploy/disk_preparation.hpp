@@ -53,6 +53,9 @@ Status check_preparation_space(const std::vector<DiskPreparation>& disks, const 
 /// its start, which held DRBD's metadata. Error conflict: a snapshot, or too little space.
 Result<std::int64_t> check_growth(const site::Volume& volume, const std::map<std::string, Lvm>& lvm,
                                   std::int64_t old_bytes);
+/// The same after the new space of the thick volumes on the nodes ZEROED has been zeroed.
+Result<std::int64_t> check_growth(const site::Volume& volume, const std::map<std::string, Lvm>& lvm,
+                                  std::int64_t old_bytes, const std::set<std::string>& zeroed);
 
 /// The size that each disk of VOLUME needs, including DRBD's metadata.
 std::int64_t backing_bytes(const site::Volume& volume);

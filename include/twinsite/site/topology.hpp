@@ -40,7 +40,7 @@ struct Node {
     std::vector<std::string> cluster_addresses; ///< one per corosync link
     std::string storage_address;   ///< DRBD and iSCSI; the first cluster address if none
     std::string migration_address; ///< live migration; "" when not stated
-    std::optional<Bmc> bmc;        ///< switches the node off before its outlets are tried
+    std::optional<Bmc> bmc;        ///< see Policy::pdu_before_bmc
     std::vector<Outlet> power;     ///< every outlet that feeds the node
     std::string watchdog;          ///< device, "" for none
     /// Where disks of LUNs are made: "vg0", a volume group of LVM, or "vg0/thin", a thin pool in
@@ -268,6 +268,8 @@ struct Policy {
     std::int64_t failback_delay = 0;
     /// The sizes of the volumes in a thin pool may add up to this share of it; 0: any.
     std::int64_t thin_commit_percent = 0;
+    /// A node with outlets and a BMC is fenced through the outlets first.
+    bool pdu_before_bmc = false;
     bool operator==(const Policy&) const = default;
 };
 

@@ -46,12 +46,14 @@ void describe(auto& file, Addresses addresses) {
 }
 
 void describe(auto& file, Bmc& bmc) {
-    file.value("bmc", bmc.address,
-               {.required = true,
-                .form = Form::host,
-                .cib = "ip",
-                .help = "Address of the node's BMC (iDRAC, iLO, IMM ...). It is tried before the "
-                        "outlets and must be first in the list"});
+    file.value(
+        "bmc", bmc.address,
+        {.required = true,
+         .form = Form::host,
+         .cib = "ip",
+         .help =
+             "Address of the node's BMC (iDRAC, iLO, IMM ...). By default, it is tried before the "
+             "outlets and must be first in the list"});
     file.value(
         "type", bmc.type,
         {.words = {"ipmi", "redfish"},
@@ -663,6 +665,9 @@ void describe(auto& file, Policy& policy) {
     file.value("drain_unhealthy", policy.drain_unhealthy,
                {.help = "Evacuate a host whose sensors predict a hardware failure, if other hosts "
                         "have capacity; see twinsited(8)"});
+    file.value("pdu_before_bmc", policy.pdu_before_bmc,
+               {.help = "Fence a node through its outlets first, and through its BMC only if that "
+                        "fails. A BMC that has lost power with its host then causes no delay"});
     file.value("cpu_overcommit", policy.cpu_overcommit,
                {.low = 1,
                 .high = 100,

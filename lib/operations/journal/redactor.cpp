@@ -1,4 +1,5 @@
 #include <twinsite/base/text.hpp>
+#include <twinsite/grant/grant.hpp>
 #include <twinsite/operations/history.hpp>
 
 #include <algorithm>
@@ -72,6 +73,12 @@ std::vector<SecretSpan> secret_spans(const std::string& original) {
     for (const std::string_view part : secret_name_parts) {
         for_each(part, setting_span);
     }
+    // Without CHAP, the random part of a granted name is all that protects a disk.
+    for_each(grant::name_prefix, [](std::string_view text, std::size_t at) {
+        const auto begin = at + grant::name_prefix.size();
+        const auto end = text.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789.-", begin);
+        return SecretSpan{begin, std::min(end, text.size())};
+    });
     // The URL of a webhook is a credential.
     for_each("<recipient ", [](std::string_view text, std::size_t at) {
         const SecretSpan span = value_attribute_span(text, at + 1);

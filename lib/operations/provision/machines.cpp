@@ -2,6 +2,7 @@
 
 #include <twinsite/base/file.hpp>
 #include <twinsite/base/text.hpp>
+#include <twinsite/deploy/chap_secret.hpp>
 #include <twinsite/deploy/migration.hpp>
 #include <twinsite/deploy/node_files.hpp>
 #include <twinsite/grant/grant.hpp>
@@ -151,11 +152,21 @@ Status Machines::collect_files(const PendingFiles& pending) {
     static const std::string key = new_corosync_key();
     static const std::string secret = deploy::random_hex(48);
     static const std::string grant_key = deploy::random_hex(64) + "\n";
-    const deploy::Sources sources{env_.topology_file, TWINSITE_DRBD_HANDLER, key, secret, pending};
+    static const std::string chap_password = deploy::random_hex(32) + "\n";
+    deploy::Sources sources{env_.topology_file, TWINSITE_DRBD_HANDLER, key, secret, pending};
+    std::set<std::string> secrets{topology_.wire.encryption ? topology_.wire.key_file : ""};
+    if (std::error_code unknown;
+        std::ranges::any_of(topology_.luns,
+                            [](const site::Lun& lun) {
+                                return lun.target.chap_secret_file == deploy::generated_chap_file;
+                            }) &&
+        !std::filesystem::exists(deploy::generated_chap_file, unknown) && !unknown) {
+        sources.pending.emplace(deploy::generated_chap_file, chap_password);
+        secrets.insert(deploy::generated_chap_file);
+    }
     for (const site::Node& node : topology_.nodes) {
         files_[node.name] = TRY(deploy::files_for(topology_, node, sources));
     }
-    std::set<std::string> secrets{topology_.wire.encryption ? topology_.wire.key_file : ""};
     for (const site::Lun& lun : topology_.luns) {
         secrets.insert(lun.mirror.secret_file);
     }

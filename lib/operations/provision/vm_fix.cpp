@@ -1,4 +1,4 @@
-// `vm fix`: adds the failover settings to existing domain XML files.
+// `vm fix`: adds the failover settings and the logins to existing domain XML files.
 #include "lib/operations/provision/stages.hpp"
 
 #include <twinsite/base/file.hpp>
@@ -51,6 +51,9 @@ Result<Plan> plan(Environment& env, const FixVmRequest& request) {
         const DomainFile file = TRY(DomainFile::read(path));
         site::Xml domain = file.domain;
         site::apply_failover_settings(domain);
+        if (domain.child("devices") != nullptr) {
+            site::add_target_logins(domain, topology);
+        }
         if (domain != file.domain) {
             const std::string& text = corrected[path] = file.text_of(domain);
             const std::string diff = TRY(diff_against_file(env, path, text));

@@ -1,10 +1,15 @@
+#include <twinsite/base/file.hpp>
 #include <twinsite/config/topology_file.hpp>
+#include <twinsite/deploy/backing_disk_rules.hpp>
+#include <twinsite/deploy/chap_secret.hpp>
+#include <twinsite/deploy/new_host.hpp>
 #include <twinsite/operations/domains.hpp>
 #include <twinsite/operations/input_checks.hpp>
 #include <twinsite/operations/inspection.hpp>
 #include <twinsite/operations/json.hpp>
 #include <twinsite/operations/local_checks.hpp>
 #include <twinsite/site/check.hpp>
+#include <twinsite/site/storage.hpp>
 
 #include <fmt/format.h>
 
@@ -81,6 +86,34 @@ Findings check_domain_files(Environment& env, const site::Topology& topology,
     return findings;
 }
 
+Findings check_udev_here(const Environment& env, const site::Topology& topology) {
+    std::error_code absent;
+    if (!std::filesystem::exists(env.path("/run/udev/control"), absent) ||
+        deploy::is_undeployed(env.root)) {
+        return {};
+    }
+    return deploy::check_backing_disk_rules(
+        topology, env.node, read_file(env.path(deploy::backing_disk_rules_file)).value_or(""));
+}
+
+/// An initiator name is no secret: it is on qemu's command line.
+Findings check_chap(const site::Topology& topology) {
+    Findings findings;
+    for (const site::Lun& lun : topology.luns) {
+        const bool used = std::ranges::any_of(topology.vms, [&](const site::Vm& vm) {
+            return std::ranges::count(vm.luns, lun.name) > 0;
+        });
+        if (used && site::capabilities_of(lun).iscsi && lun.target.chap_secret_file.empty()) {
+            findings.push_back(
+                {"chap-off", site::Severity::notice, "/luns/" + lun.name + "/target",
+                 fmt::format("any local user of a host can open the disks on {}", lun.name),
+                 fmt::format("Set \"chap_secret_file\" to {}; see \"Enable CHAP\" in grants.md.",
+                             deploy::generated_chap_file)});
+        }
+    }
+    return findings;
+}
+
 /// These VMs have no volumes or domain XML yet, so they count only for capacity.
 Status include_rvtools(CheckReport& report, site::Topology topology, const RvtoolsInput& input) {
     for (const site::Finding& outdated : site::check_capacity(topology)) {
@@ -134,6 +167,8 @@ Result<CheckReport> check_topology(Environment& env, const CheckRequest& request
     add_findings(findings, check_corosync_here(topology, env.node, env.root));
     add_findings(findings, check_fencing_secrets_here(topology, env.node));
     add_findings(findings, check_lvm_here(env, topology));
+    add_findings(findings, check_udev_here(env, topology));
+    add_findings(findings, check_chap(topology));
     if (request.live) {
         auto status = TRY(read_status(env, topology, true));
         add_new_findings(findings, std::move(status.findings));

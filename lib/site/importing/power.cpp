@@ -10,6 +10,8 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <map>
+#include <utility>
 
 namespace twinsite::site::importing {
 
@@ -255,6 +257,22 @@ public:
     explicit LevelImport(Working& work)
         : work_(work) {}
 
+    /// The first node that has both kinds of device determines the order. Call it before add().
+    void find_order(const std::vector<Xml>& levels) {
+        std::map<std::string_view, std::pair<std::string_view, std::string_view>> indexes;
+        for (const Xml& level : levels) {
+            auto& [bmc, outlets] = indexes[level.get("target")];
+            for (const std::string& device : split(level.get("devices"), ", ")) {
+                bmc = work_.bmc_devices.contains(device) ? level.get("index") : bmc;
+                outlets = work_.outlet_devices.contains(device) ? level.get("index") : outlets;
+            }
+            if (!bmc.empty() && !outlets.empty()) {
+                work_.topology.policy.pdu_before_bmc = outlets < bmc;
+                return;
+            }
+        }
+    }
+
     void add(const Xml& level) {
         const std::string id(level.get("id"));
         if (is_rendered_constraint(id)) {
@@ -280,14 +298,17 @@ public:
         const bool outlets = all(work_.outlet_devices);
         const std::string index(level.get("index"));
         const int last = last_switching_level(*victim);
-        if ((bmc && index == "1") || (outlets && index == std::to_string(last)) ||
+        const bool pdus_first = work_.topology.policy.pdu_before_bmc;
+        if (((pdus_first ? outlets : bmc) && index == "1") ||
+            ((pdus_first ? bmc : outlets) && index == std::to_string(last)) ||
             (watchdog && index == std::to_string(last + 1))) {
             return;
         }
         if (bmc || outlets) {
             return work_.not_placed(
                 id,
-                "a topology uses a node's BMC at level 1, followed by one level with all its PDUs",
+                "a topology has one level with a node's BMC and one with all its PDUs, in the same "
+                "order on every node",
                 "Remove it together with its devices when you apply.");
         }
         others(level, id, *victim);
@@ -348,6 +369,7 @@ void import_power(Working& work) {
 
 void import_fencing_levels(Working& work) {
     LevelImport levels(work);
+    levels.find_order(work.section("fencing-topology").children);
     for (const Xml& level : work.section("fencing-topology").children) {
         if (level.name == "fencing-level") {
             levels.add(level);

@@ -168,6 +168,13 @@ constexpr auto kinds = std::to_array<FindingKind>({
     {"grants-unavailable", file, "A LUN cannot enforce grants",
      "It uses tgt or local DRBD devices. The finding says what protects it instead.",
      "Set the meta attribute libvirt_hook=true on the VMs, or export the LUN with LIO."},
+    {"chap-off", file, "A LUN requires no password",
+     "An initiator name is enough to open its disks, and local users can read those names.",
+     "Enable CHAP as described in grants.md."},
+    {"udev-scans-guest-disks", file, "The host's udev scans backing disks",
+     "It can assemble a guest's RAID and keep DRBD from attaching. Logical volumes are always "
+     "protected.",
+     "Name the disks by /dev/disk/by-id in the topology, and run \"twinsite deploy\"."},
     {"lvm-scans-guest-disks", file, "The host's LVM scans mirrors or their backing disks",
      "It can activate a guest's volume group and keep DRBD from attaching.",
      "Run \"twinsite deploy\", or add the reported patterns to global_filter."},
@@ -234,6 +241,17 @@ constexpr auto kinds = std::to_array<FindingKind>({
     {"cluster-link-down", cluster, "A Corosync link is down",
      "Another link failure may partition the cluster.",
      "Repair the network; see \"corosync-cfgtool -s\"."},
+    {"bond-degraded", cluster, "A port of a bond is down",
+     "Another failure may disconnect the host from that network.",
+     "Check the cable and the switch port; see /proc/net/bonding."},
+    {"replication-single-port", cluster, "Replication uses a single port",
+     "One cable failure ends the redundancy of that host's LUNs and moves them. Only \"check "
+     "--live\" reports this.",
+     "Use a bond with ports on two switches."},
+    {"replica-cannot-serve", cluster, "A storage node cannot serve a LUN",
+     "It has no carrier on the storage network, or its grant service does not work. The LUN runs "
+     "there only if no other node can take it.",
+     "Restore the link, or see the system log for the grant service's error."},
     {"fabric-lost", cluster, "A storage fabric is down",
      "No host reaches a LUN's fixed portals over that network. I/O depends on the other fabric, "
      "and waits if there is none.",
@@ -277,7 +295,8 @@ constexpr auto kinds = std::to_array<FindingKind>({
      "Rules treat all such nodes as one site.",
      "Add it to the topology if necessary, and run \"twinsite apply\"."},
     {"node-unready", cluster, "A host cannot take VMs",
-     "libvirt, its migration port, a certificate, a bridge or access to storage does not work "
+     "libvirt, its migration port, a certificate, a bridge, its uplink or access to storage does "
+     "not work "
      "there. No VM migrates to it, and restarts prefer the other hosts of its site.",
      "Fix the reported cause. The host is checked again automatically."},
     {"node-settling", cluster, "A failback is waiting for a host",

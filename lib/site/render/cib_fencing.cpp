@@ -206,10 +206,11 @@ void add_fencing(const Topology& topology, Section& resources, Section& constrai
             constraints.add(location(fmt::format("{}not-on-victim-{}", constraint_prefix, id), id,
                                      node.name, "-INFINITY"));
         };
+        const bool pdus_first = topology.policy.pdu_before_bmc && node.bmc;
         std::vector<std::string> pdus;
         for (const FenceDevice& device : fence_devices(topology, node)) {
             pdus.push_back(device.id);
-            add(device.id, device_resource(node, device, arbitrated));
+            add(device.id, device_resource(node, device, arbitrated || pdus_first));
         }
         // What switches the node off, one after the other: Pacemaker switches off all devices of a
         // level before it switches any on.
@@ -219,7 +220,7 @@ void add_fencing(const Topology& topology, Section& resources, Section& constrai
             add(switches.back(), bmc_resource(node));
         }
         if (!pdus.empty()) {
-            switches.push_back(join(pdus, ","));
+            switches.insert(pdus_first ? switches.begin() : switches.end(), join(pdus, ","));
         }
         everybody.push_back(node.name);
         NodeLevels node_levels(node, levels);

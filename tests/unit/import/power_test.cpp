@@ -93,14 +93,14 @@ TEST(FencingLevel, of_other_devices_must_not_meet_that_of_twinsite) {
     const Imported imported = cluster.import();
     EXPECT_THAT(findings_about(imported, "l1"), HasSubstr("Pacemaker merges such levels"));
     EXPECT_EQ(imported.findings.front().severity, Severity::error);
-    EXPECT_THAT(findings_about(imported, "l2"), HasSubstr("one level with all its PDUs"));
+    EXPECT_THAT(findings_about(imported, "l2"), HasSubstr("one with all its PDUs"));
     cluster.more = {
         {"fencing-topology", {}, {level("l1", "3", "other"), level("l2", "1", "p1,p2")}}};
     EXPECT_THAT(findings_about(cluster.import(), "l1"), Not(HasSubstr("merges such levels")));
     EXPECT_THAT(findings_about(cluster.import(), "l2"), IsEmpty());
 }
 
-TEST(FencingLevel, of_a_bmc_before_the_pdus_is_that_of_twinsite) {
+TEST(FencingLevel, of_a_bmc_before_or_after_the_pdus_is_that_of_twinsite) {
     Cluster cluster = fenced(
         {primitive("ipmi", "stonith:fence_ipmilan", {{"ip", "10.0.2.1"}, {"pcmk_host_list", "a"}}),
          primitive("p1", "stonith:fence_apc_snmp",
@@ -112,7 +112,10 @@ TEST(FencingLevel, of_a_bmc_before_the_pdus_is_that_of_twinsite) {
         return findings_about(imported, "l1") + findings_about(imported, "l2");
     };
     EXPECT_EQ(says("1", "2"), "");
-    EXPECT_THAT(says("2", "1"), HasSubstr("uses a node's BMC at level 1"));
+    EXPECT_FALSE(cluster.import().topology.policy.pdu_before_bmc);
+    EXPECT_EQ(says("2", "1"), "");
+    EXPECT_TRUE(cluster.import().topology.policy.pdu_before_bmc);
+    EXPECT_THAT(says("1", "3"), HasSubstr("one level with a node's BMC"));
 }
 
 std::string bmc_of_a(const Imported& imported) {

@@ -81,6 +81,8 @@ TEST(SecretMasking, covers_each_syntax_and_keeps_the_rest) {
         {"fence_x --password x -o off", "fence_x --password **** -o off"},
         {R"({"password": "x"})", R"({"password": "****"})"},
         {"/nvpair[@id='f-password']:  @value=x", "/nvpair[@id='f-password']:****"},
+        {"login of iqn.2026-12.invalid.twinsite:web.7.0a1b failed",
+         "login of iqn.2026-12.invalid.twinsite:**** failed"},
         {"iscsi://user:x@host:3260/iqn", "iscsi://user:****@host:3260/iqn"},
         {"sent from-a-file to https://chat.example/T0?a&b", "sent **** to ****"}};
     for (const auto& [line, masked] : cases) {

@@ -1,6 +1,7 @@
 #include "tests/unit/operations/fake_hosts.hpp"
 
 #include <twinsite/operations/edited_topology.hpp>
+#include <twinsite/operations/inspection.hpp>
 #include <twinsite/operations/provision.hpp>
 
 #include <gmock/gmock.h>
@@ -176,6 +177,19 @@ TEST_F(Provisioning, vm_add_fix_and_remove) {
     EXPECT_THAT(read_file(fixed->on("h4", "/etc/web.xml")).value(), HasSubstr("error_policy"));
     EXPECT_THAT(topology_on(expect_contract(running, remove_web), "h4"),
                 ::testing::Not(HasSubstr("web.xml")));
+}
+
+TEST_F(Provisioning, chap_is_enabled_as_its_finding_advises) {
+    const Hosts hosts = running();
+    const auto reported = Contains(::testing::Field(&site::Finding::code, "chap-off"));
+    EXPECT_THAT(check_topology(hosts->env, {}).value().findings, reported);
+    hosts->put("h1", "/etc/chap", "a-secret-of-16-b\n");
+    const std::string file = hosts->on("h1", "/etc/chap");
+    edit(hosts, setting({"luns", "red", "target", "chap_user"}, R"("red")"));
+    edit(hosts, setting({"luns", "red", "target", "chap_secret_file"}, '"' + file + '"'));
+    EXPECT_EQ(execute(hosts, FixVmRequest{{"web"}}), "");
+    EXPECT_THAT(read_file(hosts->on("h4", "/etc/web.xml")).value(), HasSubstr("<auth username="));
+    EXPECT_THAT(check_topology(hosts->env, {}).value().findings, ::testing::Not(reported));
 }
 
 TEST_F(Provisioning, an_edit_on_another_node_stops_an_operation_before_its_first_step) {

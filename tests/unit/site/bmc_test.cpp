@@ -142,6 +142,14 @@ TEST(Bmc, is_tried_before_the_pdus) {
     }
 }
 
+TEST(Bmc, can_follow_the_pdus) {
+    Topology topology = with_bmc();
+    topology.policy.pdu_before_bmc = true;
+    std::set<std::string> ids;
+    EXPECT_THAT(levels(topology, ids),
+                ::testing::ElementsAre("1 fence_rz1-b", "2 fence_rz1-b_bmc"));
+}
+
 TEST(Bmc, leaves_the_levels_of_an_admin_alone) {
     for (const int index : {1, 2, 3, 4, last_fencing_level + 1}) {
         Xml live = render_cib(testing::example_topology());
