@@ -46,45 +46,29 @@ bool is_storage_silent(const Context& context, const Definition& definition,
     return true;
 }
 
-/// Only the daemon knows which disks the guest has: one that stands in its file may have been taken
-/// out, or never put in. Media in drives come and go.
-bool lacks_a_connection(const Context& context, const Definition& definition,
-                        const Observation& seen, const Deadline& deadline) {
+enum class Session { working, silent, missing, unknown };
+
+/// The worst of the guest's iSCSI sessions. Only the daemon knows which disks the guest has: one in
+/// its file may have been detached, or never attached. Media in drives come and go.
+Session worst_session(const Context& context, const Definition& definition, const Observation& seen,
+                      const Deadline& deadline) {
     if (seen.process != Answer::present) {
-        return false;
+        return Session::unknown;
     }
     auto running = running_definition(context, definition.identity, deadline);
     if (!running) {
         log::info("cannot list the guest's disks: {}", running.error().message);
-        return false;
+        return Session::unknown;
     }
     std::erase_if(running->disks, [](const hypervisor::Disk& disk) { return disk.removable; });
     const auto silence = context.storage.silence(*running, seen.guest_process.pid);
-    return silence && !*silence;
-}
-
-/// libiscsi notes by the wall clock when to connect again: when that is set back meanwhile, the
-/// guest stands still for as long.
-Judgement watch_connection(const Context& context, const std::optional<StorageLoss>& noted,
-                           const Definition& definition, const Observation& seen,
-                           const Judgement& judgement, const Deadline& deadline) {
-    const TimePoint now = context.clock.now();
-    StorageLoss loss{.since = now, .reached_on = here};
-    if (noted && noted->reached_on == here) {
-        loss = *noted;
+    if (!silence) {
+        return Session::unknown;
     }
-    const bool stuck =
-        now - loss.since >= stuck_after && lacks_a_connection(context, definition, seen, deadline);
-    loss.given_up = stuck && context.settings.storage_timeout > Milliseconds(0);
-    context.loss.write(loss);
-    if (!stuck) {
-        return judgement;
+    if (!*silence) {
+        return Session::missing;
     }
-    const std::string how_long = fmt::format(
-        "the guest has been disconnected from a disk for {} s, although this host can reach it",
-        seconds(now - loss.since));
-    return loss.given_up ? Judgement{Verdict::failed, how_long + ": restarting the guest"}
-                         : Judgement{Verdict::degraded, how_long + ": restart the guest"};
+    return **silence < suspicious_silence ? Session::working : Session::silent;
 }
 
 std::vector<std::string> other_hosts(const Context& context, const Deadline& deadline) {
@@ -157,6 +141,72 @@ std::string find_host_with_storage(const Context& context, const Definition& def
                     opened.error().kind == ErrorKind::permission;
     }
     return !but.empty() && only_one && opens_on(but) ? but : std::string();
+}
+
+/// Whether probe_disks() ends at a portal, because it lacks the password or the granted name.
+bool is_login_untested(const Context& context, const Definition& definition) {
+    return needs_grants(context, definition) ||
+           std::ranges::any_of(definition.disks, [](const hypervisor::Disk& disk) {
+               return disk.kind == hypervisor::DiskKind::iscsi && disk.authenticated;
+           });
+}
+
+/// libvirt has the password, and the live XML has the granted names.
+bool can_log_in_anywhere(const Context& context, const Definition& definition,
+                         const Deadline& deadline) {
+    const Deadline end = deadline.within(context.clock, deadline.left(context.clock) / 3);
+    const Status opened =
+        running_definition(context, definition.identity, end)
+            .and_then([&](const Definition& running) {
+                return context.migrator.open_disks_on(context.settings.hypervisor, running, end);
+            });
+    if (!opened) {
+        log::info("storage check from this host: {}", opened.error().message);
+    }
+    return opened || !find_host_with_storage(context, definition, "", deadline).empty();
+}
+
+/// The portal responds, but the guest has no working session. A restart helps only if a new login
+/// succeeds: qemu may have an outdated password, or libiscsi may wait for a wall clock time after
+/// the clock was set back.
+Judgement watch_connection(const Context& context, const std::optional<StorageLoss>& noted,
+                           const Definition& definition, const Observation& seen,
+                           const Judgement& judgement, const Deadline& deadline) {
+    const Session session = worst_session(context, definition, seen, deadline);
+    if (session == Session::working) {
+        context.loss.remove();
+    }
+    if (session == Session::working || session == Session::unknown) {
+        return judgement;
+    }
+    const TimePoint now = context.clock.now();
+    StorageLoss loss = noted.value_or(StorageLoss{.since = now});
+    if (loss.reached_on != here) {
+        loss = {.since = loss.since, .reached_on = here, .looked = now};
+    }
+    const bool untested = is_login_untested(context, definition);
+    if (session == Session::missing && now - std::max(loss.looked, loss.since) >= stuck_after) {
+        loss.looked = now;
+        const bool works = !untested || can_log_in_anywhere(context, definition, deadline);
+        loss.reached_elsewhere = works ? loss.reached_elsewhere + 1 : 0;
+    }
+    // After the first successful login, the guest gets the time for its own.
+    loss.given_up = session == Session::missing && loss.reached_elsewhere > (untested ? 1U : 0U) &&
+                    context.settings.storage_timeout > Milliseconds(0);
+    context.loss.write(loss);
+    if (now - loss.since < stuck_after && loss.looked - loss.since < longest_lun_move) {
+        return judgement;
+    }
+    const std::string how_long = fmt::format("the guest has been disconnected from a disk for {} s",
+                                             seconds(now - loss.since));
+    if (loss.given_up) {
+        return {Verdict::failed,
+                how_long + ", although this host can reach it: restarting the guest"};
+    }
+    if (loss.reached_elsewhere > 0) {
+        return {Verdict::degraded, how_long + ", although this host can reach it"};
+    }
+    return {Verdict::degraded, how_long + ": the target does not respond or refuses the login"};
 }
 
 /// Only the daemon knows which of them the guest has.
@@ -259,7 +309,9 @@ Judgement watch_storage(const Context& context, const Definition& definition,
         }
         return judgement;
     }
-    loss = noted && noted->reached_on != here ? *noted : loss;
+    if (noted) {
+        loss = noted->reached_on == here ? StorageLoss{.since = noted->since} : *noted;
+    }
     if (next_loss_step(loss, context.clock.now(), context.settings.storage_timeout) ==
         LossStep::look_elsewhere) {
         loss.looked = context.clock.now();
@@ -295,10 +347,11 @@ bool is_given_up(const Context& context, const Definition& definition, const Dea
         return false;
     }
     const Deadline soon = deadline.within(context.clock, disk_timeout);
-    const bool still = loss->reached_on == here
-                           ? lacks_a_connection(context, definition,
-                                                observe(context, definition.identity, soon), soon)
-                           : !probe_disks(context, definition, soon, disk_timeout);
+    const bool still =
+        loss->reached_on == here
+            ? worst_session(context, definition, observe(context, definition.identity, soon),
+                            soon) == Session::missing
+            : !probe_disks(context, definition, soon, disk_timeout);
     if (!still) {
         context.loss.remove();
     }

@@ -5,8 +5,7 @@
 
 namespace twinsite::vm {
 
-/// qemu asks its iSCSI servers every 5 s; one question may be lost.
-inline constexpr Milliseconds suspicious_silence{8000};
+using hypervisor::suspicious_silence;
 /// A LUN that is being moved is back by then.
 inline constexpr Milliseconds longest_lun_move{30000};
 

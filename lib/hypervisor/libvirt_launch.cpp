@@ -3,6 +3,7 @@
 #include "lib/hypervisor/resource_mark.hpp"
 
 #include <twinsite/base/markup.hpp>
+#include <twinsite/base/text.hpp>
 #include <twinsite/domain/source.hpp>
 #include <twinsite/hypervisor/definition.hpp>
 #include <twinsite/xml/document.hpp>
@@ -94,6 +95,25 @@ Status Libvirt::create(const std::string& xml, std::string_view resource,
         });
 }
 
+namespace {
+
+/// qemu may not start, or not in time, without the guest's overrides of its capabilities.
+std::string trial_capabilities(const xml::Element& domain) {
+    constexpr std::string_view space = "http://libvirt.org/schemas/domain/qemu/1.0";
+    std::string changes;
+    for (const xml::Element& change : domain.child("capabilities", space).children()) {
+        const bool adds = split(change.dump()).front().ends_with("add");
+        changes += fmt::format(R"(<qemu:{} capability="{}"/>)", adds ? "add" : "del",
+                               escape_markup(change.attribute("capability")));
+    }
+    return changes.empty()
+               ? ""
+               : fmt::format(R"(<qemu:capabilities xmlns:qemu="{}">{}</qemu:capabilities>)", space,
+                             changes);
+}
+
+} // namespace
+
 Result<std::string> trial_domain(const Definition& definition) {
     const auto document = TRY(xml::parse(definition.xml));
     const xml::Element domain = xml::root_of(document);
@@ -111,9 +131,10 @@ Result<std::string> trial_domain(const Definition& definition) {
     return fmt::format(
         "<domain type=\"{}\"><name>twinsite-look-{}</name><memory "
         "unit=\"MiB\">32</memory><vcpu>1</vcpu><os>{}</os><devices>{}{}<controller "
-        "type=\"usb\" model=\"none\"/><memballoon model=\"none\"/></devices></domain>",
+        "type=\"usb\" model=\"none\"/><memballoon model=\"none\"/></devices>{}</domain>",
         escape_markup(definition.type), escape_markup(definition.identity.name),
-        domain.child("os").child("type").dump(), devices.child("emulator").dump(), disks);
+        domain.child("os").child("type").dump(), devices.child("emulator").dump(), disks,
+        trial_capabilities(domain));
 }
 
 // Looks at a guest's disks from another host.

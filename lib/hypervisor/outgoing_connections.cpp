@@ -4,8 +4,8 @@
 #include <twinsite/base/text.hpp>
 
 #include <fmt/format.h>
+#include <linux/tcp.h>
 #include <netinet/in.h>
-#include <netinet/tcp.h>
 #include <sys/socket.h>
 #include <sys/syscall.h>
 #include <unistd.h>
@@ -22,6 +22,9 @@ namespace twinsite::hypervisor {
 namespace {
 
 namespace fs = std::filesystem;
+
+/// TCP_ESTABLISHED. Its header conflicts with the one that has all of tcp_info.
+constexpr std::uint8_t tcp_established = 1;
 
 int option_of(const FileDescriptor& socket, int option) {
     int value = 0;
@@ -100,8 +103,10 @@ Result<ServerSilence> OutgoingConnections::watch_servers(pid_t process,
             ::setsockopt(connection.socket.get(), SOL_SOCKET, SO_LINGER, &drop, sizeof drop));
         tcp_info info{};
         socklen_t size = sizeof info;
-        if (::getsockopt(connection.socket.get(), IPPROTO_TCP, TCP_INFO, &info, &size) == 0) {
+        if (::getsockopt(connection.socket.get(), IPPROTO_TCP, TCP_INFO, &info, &size) == 0 &&
+            info.tcpi_state == tcp_established) {
             ++silence.connections;
+            silence.fewest_segments = std::min(silence.fewest_segments, info.tcpi_data_segs_in);
             silence.longest = std::max(silence.longest, Milliseconds(info.tcpi_last_data_recv));
         }
     }

@@ -7,6 +7,7 @@
 
 #include <sys/types.h>
 
+#include <climits>
 #include <cstdint>
 #include <set>
 #include <string>
@@ -16,7 +17,8 @@ namespace twinsite::hypervisor {
 
 /// What a process hears from the servers it is connected to.
 struct ServerSilence {
-    unsigned connections = 0;
+    unsigned connections = 0;            ///< without those that the server has closed
+    unsigned fewest_segments = UINT_MAX; ///< with data, received on any one of them
     Milliseconds longest{}; ///< since the last byte, on the connection that is silent longest
 };
 

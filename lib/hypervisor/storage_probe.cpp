@@ -13,6 +13,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <map>
 #include <set>
 #include <vector>
@@ -22,6 +23,8 @@ namespace twinsite::hypervisor {
 namespace {
 
 constexpr std::uint16_t iscsi_port = 3260;
+/// A wrong CHAP password is refused in the third response.
+constexpr unsigned longest_refused_login = 3;
 
 using Ports = std::vector<std::uint16_t>;
 
@@ -127,7 +130,10 @@ Result<std::optional<Milliseconds>> iscsi_silence(const std::vector<std::uint16_
     }
     return OutgoingConnections::watch_servers(guest, {ports.begin(), ports.end()})
         .map([disks = ports.size()](const ServerSilence& heard) {
-            return heard.connections < disks ? std::nullopt : std::optional(heard.longest);
+            const Milliseconds silence = heard.fewest_segments > longest_refused_login
+                                             ? heard.longest
+                                             : std::max(heard.longest, suspicious_silence);
+            return heard.connections < disks ? std::nullopt : std::optional(silence);
         });
 }
 

@@ -13,6 +13,9 @@
 
 namespace twinsite::hypervisor {
 
+/// qemu pings its iSCSI servers every 5 s; one ping may be lost.
+inline constexpr Milliseconds suspicious_silence{8000};
+
 class StorageProbe {
 public:
     StorageProbe() = default;
@@ -28,7 +31,8 @@ public:
 
     /// How long the servers of the running guest's iSCSI disks have said nothing to it, GUEST being
     /// its process: qemu asks them every 5 s (block/iscsi.c, NOP_INTERVAL). Nullopt: one of them
-    /// has no connection. Costs no packet. Errors: the process cannot be looked at.
+    /// has no connection. A login in progress counts as suspicious_silence. Costs no packet.
+    /// Errors: the process cannot be looked at.
     virtual Result<std::optional<Milliseconds>> silence(const Definition& definition,
                                                         pid_t guest) = 0;
 

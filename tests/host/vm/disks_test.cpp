@@ -123,5 +123,18 @@ TEST_F(StorageLoss, of_the_lun_itself_moves_nobody) {
     EXPECT_TRUE(is_writing("a"));
 }
 
+TEST_F(StorageLoss, by_a_refused_login_is_reported_until_the_guest_writes_again) {
+    remove_target();
+    ASSERT_TRUE(
+        eventually([&] { return agent("a", "monitor").exit_code == 190; }, Milliseconds(60000)));
+    // qemu tries again at least every 30 s.
+    EXPECT_FALSE(
+        eventually([&] { return agent("a", "monitor").exit_code != 190; }, Milliseconds(35000)));
+    make_target();
+    EXPECT_TRUE(
+        eventually([&] { return agent("a", "monitor").exit_code == 0; }, Milliseconds(60000)));
+    EXPECT_TRUE(is_writing("a"));
+}
+
 } // namespace
 } // namespace twinsite::testing

@@ -1,6 +1,8 @@
 // On this process itself, with connections over loopback.
 #include "lib/hypervisor/outgoing_connections.hpp"
 
+#include <twinsite/hypervisor/storage_probe.hpp>
+
 #include <gtest/gtest.h>
 #include <netinet/in.h>
 #include <netinet/tcp.h>
@@ -29,6 +31,8 @@ public:
     [[nodiscard]] FileDescriptor accept() const {
         return FileDescriptor(::accept4(socket_.get(), nullptr, nullptr, SOCK_CLOEXEC));
     }
+
+    [[nodiscard]] std::uint16_t port() const { return ntohs(address_.sin_port); }
 
 private:
     sockaddr* name() { return reinterpret_cast<sockaddr*>(&address_); }
@@ -62,6 +66,24 @@ TEST(OutgoingConnections, only_what_was_opened_to_a_new_peer_gets_the_limit) {
     EXPECT_EQ(limit_of(to_storage), 0U);
     EXPECT_EQ(limit_of(again), 0U);
     EXPECT_EQ(limit_of(accepted), 0U);
+}
+
+TEST(OutgoingConnections, count_as_a_working_disk_only_after_the_login) {
+    Listener target;
+    const FileDescriptor guest = target.connect();
+    FileDescriptor accepted = target.accept();
+    const auto silence = [&] { return iscsi_silence({target.port()}, ::getpid()).value(); };
+    char byte = 0;
+    for (int response = 0; response < 4; ++response) {
+        EXPECT_GE(silence(), Milliseconds(8000)) << response;
+        ASSERT_EQ(::write(accepted.get(), &byte, 1), 1);
+        ASSERT_EQ(::read(guest.get(), &byte, 1), 1);
+    }
+    EXPECT_LT(silence().value(), Milliseconds(8000));
+
+    accepted = FileDescriptor();
+    ASSERT_EQ(::read(guest.get(), &byte, 1), 0);
+    EXPECT_FALSE(silence()) << "the target has closed the connection";
 }
 
 TEST(OutgoingConnections, of_a_process_that_is_not_there) {

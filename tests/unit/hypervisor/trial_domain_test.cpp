@@ -42,6 +42,18 @@ TEST(TrialDomain, has_the_luns_read_only_and_nothing_else_of_the_guest) {
         trial_domain(parse_definition("<domain type='kvm'><name>n</name></domain>").value()));
 }
 
+TEST(TrialDomain, keeps_the_overrides_of_capabilities) {
+    std::string xml = guest;
+    xml.insert(xml.find("</domain>"),
+               "<q:capabilities xmlns:q='http://libvirt.org/schemas/domain/qemu/1.0'>"
+               "<q:add capability='a'/><q:del capability='b'/></q:capabilities>");
+    const std::string trial = trial_domain(parse_definition(xml).value()).value();
+    EXPECT_NE(trial.find(R"(<qemu:add capability="a"/><qemu:del capability="b"/>)"),
+              std::string::npos)
+        << trial;
+    EXPECT_TRUE(parse_definition(trial));
+}
+
 TEST(LaunchXml, notes_the_disks_and_keeps_the_tpm) {
     const std::string xml = launch_xml(guest, "vm_rot");
     const auto launched = parse_definition(xml);

@@ -167,6 +167,60 @@ TEST_F(StorageWatch, without_the_policy_it_is_only_told) {
     EXPECT_EQ(watch(Milliseconds(70000)).code, ExitCode::degraded);
 }
 
+TEST_F(StorageWatch, an_outage_ends_only_when_the_guest_has_logged_in) {
+    host.live_xml = xml;
+    cut();
+    EXPECT_EQ(watch(Milliseconds(40000)).code, ExitCode::degraded);
+    host.disks_answer = true;
+    host.silence_of_disks.reset();
+    EXPECT_EQ(perform("monitor").code, ExitCode::degraded);
+    cut();
+    EXPECT_EQ(perform("monitor").code, ExitCode::degraded);
+    host.disks_answer = true;
+    host.silence_of_disks = Milliseconds(0);
+    EXPECT_EQ(perform("monitor").code, ExitCode::success);
+}
+
+TEST_F(StorageWatch, a_target_that_accepts_connections_but_never_responds_is_reported) {
+    host.live_xml = xml;
+    host.silence_of_disks = Milliseconds(10000);
+    EXPECT_EQ(watch(Milliseconds(200000)).code, ExitCode::degraded);
+}
+
+/// The agent has no password, so its own probe ends at the portal.
+class RefusedLogin : public StorageWatch {
+protected:
+    RefusedLogin() {
+        host.live_xml = xml;
+        host.live_xml.insert(host.live_xml.find("<source protocol"),
+                             "<auth username='red'><secret type='iscsi' usage='red'/></auth>");
+        set("config", scratch.write("rot.xml", host.live_xml).string());
+        host.silence_of_disks.reset();
+    }
+};
+
+TEST_F(RefusedLogin, is_reported_but_restarts_no_guest_that_could_not_start) {
+    const auto seen = watch(Milliseconds(600000));
+    EXPECT_EQ(seen.code, ExitCode::degraded);
+    EXPECT_NE(seen.reason.find("refuses the login"), std::string::npos) << seen.reason;
+
+    host.disks_open_on = {"qemu:///system"};
+    EXPECT_EQ(watch(Milliseconds(50000)).code, ExitCode::degraded)
+        << "it may be about to try again";
+    host.silence_of_disks = Milliseconds(0);
+    EXPECT_EQ(perform("monitor").code, ExitCode::success);
+}
+
+TEST_F(RefusedLogin, restarts_a_guest_with_an_outdated_password) {
+    host.disks_open_on = {"qemu:///system"};
+    EXPECT_EQ(watch(Milliseconds(130000)).code, ExitCode::error);
+}
+
+TEST_F(RefusedLogin, of_one_host_moves_its_guest) {
+    host.disks_open_on = {"rz1-b"};
+    EXPECT_EQ(watch(Milliseconds(130000)).code, ExitCode::error);
+}
+
 TEST_F(StorageWatch, a_silence_that_a_login_breaks_is_none) {
     host.silence_of_disks.reset();
     host.disks_open_on = {"rz1-b"};
