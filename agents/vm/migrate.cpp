@@ -25,6 +25,8 @@ using hypervisor::TargetView;
 constexpr Milliseconds poll_interval{300};
 constexpr Milliseconds target_timeout{15000};
 constexpr Milliseconds look_timeout{5000};
+/// libiscsi tries to reconnect at least every 30 s.
+constexpr Milliseconds reconnection_wait{45000};
 
 /// libvirt names what failed, a disk's path say, at the end of its messages.
 std::string keep_end(const std::string& text, std::size_t limit) {
@@ -118,8 +120,16 @@ struct Aftermath {
 Aftermath find_guest(const Context& context, const Definition& definition, const std::string& node,
                      const hypervisor::MigrationRequest& request) {
     const Deadline& deadline = context.request.deadline;
-    const Observation seen = observe_settled(context, definition.identity,
-                                             deadline.within(context.clock, look_timeout), true);
+    Observation seen;
+    // qemu can block until it has reconnected to a LUN that has just moved. A LUN that is still
+    // down may be waiting for this action to end.
+    poll_until(context.clock, deadline.within(context.clock, reconnection_wait), poll_interval,
+               [&] {
+                   seen = observe_settled(context, definition.identity,
+                                          deadline.within(context.clock, look_timeout), true);
+                   return seen.daemon != Answer::silent ||
+                          !probe_disks(context, definition, deadline, look_timeout);
+               });
     if (seen.daemon == Answer::silent) {
         return {"the guest's location is unknown"};
     }

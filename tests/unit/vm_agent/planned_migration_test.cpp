@@ -52,6 +52,15 @@ TEST_F(PlannedMigrations, a_failed_transfer_keeps_the_guest) {
     EXPECT_NEAR(static_cast<double>(held().retry - std::time(nullptr)), 30, 5);
 }
 
+TEST_F(PlannedMigrations, a_guest_that_is_reconnecting_to_a_moved_lun_is_kept) {
+    fail_transfers();
+    host.during_migration = [&] {
+        host.daemon = testing::Daemon::hangs;
+        host.later(Milliseconds(25000), [&] { host.daemon = testing::Daemon::answers; });
+    };
+    expect_kept("connection reset");
+}
+
 TEST_F(PlannedMigrations, a_refusal_keeps_the_guest) {
     host.target->missing_bridges = {"br0"};
     expect_kept("b has no bridge br0");
