@@ -301,11 +301,14 @@ def cut_or_join(arguments):
         return
     known = NETWORKS + fabrics()
     networks = arguments.network.split("/") if arguments.network else known
-    if not set(networks) <= set(known):
-        raise LabError(f"there is no network {arguments.network}: {', '.join(known)}")
+    if not set(networks) <= {*known, "guests"}:
+        raise LabError(f"there is no network {arguments.network}: {', '.join(known)}, guests")
     if arguments.node in (None, "sites"):
         network.set_intersite(join, networks)
         say(f"the inter-site link is {'up' if join else 'down'} ({', '.join(networks)})")
+    elif arguments.node in layout.sites:
+        network.set_links([node for node in layout.nodes.values() if node.site == arguments.node], join, networks)
+        say(f"the switch of {arguments.node} is {'up' if join else 'down'} ({', '.join(networks)})")
     else:
         network.set_node_link(layout.node(arguments.node), join, networks)
         say(f"{arguments.node} is {'on' if join else 'off'} the network again" if join else f"{arguments.node} is disconnected")
@@ -479,8 +482,8 @@ def parser():
     command.add_argument("words", nargs=argparse.REMAINDER)
     for name, help in (("cut", "fail the inter-site link or a node's links"), ("join", "restore a link")):
         command = add(name, cut_or_join, help)
-        command.add_argument("node", nargs="?", help="a node, or witness (default: the inter-site link)")
-        command.add_argument("network", nargs="?", help="cluster, storage, fabric-a or fabric-b (several with /); for the witness, a site")
+        command.add_argument("node", nargs="?", help="a node, a site (its switch) or witness (default: the inter-site link)")
+        command.add_argument("network", nargs="?", help="cluster, storage, guests, fabric-a or fabric-b (several with /); for the witness, a site")
     command = add("power", switch_power, "change a node's power state; hang or resume a PDU")
     command.add_argument("node", help="nodes (with commas), a site, all, or a PDU")
     command.add_argument("action", choices=("off", "on", "reset", "hang", "resume"))

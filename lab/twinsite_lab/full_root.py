@@ -12,7 +12,8 @@ from .cache import link, locked
 from .layout import CACHE
 from .process import run
 
-PACKAGES = ["curl", "fuse3", "multipath-tools", "nfs-kernel-server", "ovmf", "sg3-utils", "sqlite3", "swtpm", "swtpm-tools"]
+PACKAGES = ["curl", "fuse3", "mdadm", "multipath-tools", "nfs-kernel-server", "ovmf", "sg3-utils", "sqlite3", "swtpm",
+            "swtpm-tools"]
 
 
 def key(suite: str | None = None) -> str:

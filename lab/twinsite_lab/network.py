@@ -7,6 +7,7 @@ import socket
 import subprocess
 import time
 
+from . import carrier
 from .layout import ALL_NETWORKS, CLIENT_ADDRESS, GUEST_ADDRESS, MACHINE_ADDRESS, NETWORKS, STATE, LabError, fabrics
 
 FOLDER = STATE / "wires"
@@ -111,9 +112,19 @@ def set_latency(round_trip_ms: float) -> None:
 
 
 def set_node_link(node, up, networks=()):
-    """Takes the node's cable out of the switch, or puts it back."""
-    for network in networks or NETWORKS + fabrics():
-        command(f"{'join' if up else 'cut'} {port_name(node.name, network)}")
+    """Takes the node's cable out of the switch, or puts it back. The node sees its carrier change."""
+    set_links([node], up, networks)
+
+
+def set_links(nodes, up, networks=()):
+    """The same for several nodes at once, as when their switch reboots."""
+    changed = set()
+    for node in nodes:
+        for network in networks or NETWORKS + fabrics():
+            command(f"{'join' if up else 'cut'} {port_name(node.name, network)}")
+            if carrier.note(node, network, up):
+                changed.add(node.name)
+    carrier.show([node for node in nodes if node.name in changed])
 
 
 def planned():

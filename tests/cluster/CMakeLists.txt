@@ -58,7 +58,8 @@ foreach(parts multipath datastore_images tpm_reservations) # the parts in one na
   set_tests_properties(cluster.${parts} PROPERTIES LABELS scenarios TIMEOUT 3600 RUN_SERIAL TRUE)
 endforeach()
 add_test(NAME cluster.planned_work COMMAND ${PROJECT_SOURCE_DIR}/lab/lab features --part planned_work --build ${PROJECT_BINARY_DIR})
-set_tests_properties(cluster.planned_work PROPERTIES LABELS scenarios TIMEOUT 9000 RUN_SERIAL TRUE)
+add_test(NAME cluster.one_fault COMMAND ${PROJECT_SOURCE_DIR}/lab/lab features --part one_fault --build ${PROJECT_BINARY_DIR})
+set_tests_properties(cluster.planned_work cluster.one_fault PROPERTIES LABELS scenarios TIMEOUT 9000 RUN_SERIAL TRUE)
 foreach(pool thick thin)
   add_test(NAME cluster.storage_${pool} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/storage/run ${pool})
   set_tests_properties(cluster.storage_${pool} PROPERTIES LABELS scenarios TIMEOUT 3600 RUN_SERIAL TRUE

@@ -29,13 +29,16 @@ class Counter:
         self.lab = lab
         self.name = name
 
-    def create(self, volume: str) -> None:
+    def create(self, volume: str, bridge: str = "") -> None:
         image = f"/root/{self.name}.raw"
         disk = {"DISK_TYPE": "file", "SOURCE": f"file='{image}'>", "OFFSET": 0, "SIZE": 0}
         ElementTree.register_namespace("qemu", QEMU)
         domain = ElementTree.fromstring(files.domain_xml(self.name, files.SMALL_GUEST_MIB, disk))
         for source in domain.iterfind("devices/disk/source"):
             del source[:]
+        for devices in domain.iterfind("devices") if bridge else ():
+            devices.append(ElementTree.fromstring(
+                f"<interface type='bridge'><source bridge='{bridge}'/><model type='virtio'/><rom enabled='no'/></interface>"))
         (STATE / f"{self.name}.xml").write_text(ElementTree.tostring(domain, "unicode"))
         self.lab.output(f"/lab/source/journal make >{image}")
         self.lab.run(f"twinsite vm add {self.name} --config /lab/state/{self.name}.xml --lun {volume} --disk-size 16M "

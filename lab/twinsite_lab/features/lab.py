@@ -48,6 +48,7 @@ class Lab(life_cycle.Lab):
         network.set_intersite(True)
         for node in self.layout.machines.values():
             network.set_node_link(node, True)
+            network.set_node_link(node, True, ["guests"])
         for node in self.layout.nodes.values():
             power.switch(node, "on")
         for node in self.layout.nodes.values():

@@ -7,7 +7,6 @@ import functools
 import shlex
 
 from .. import remote
-from ..known_faults import expect_failure
 from .counter import Counter
 from .lab import RECOVERY, Lab, documented, once, require, wait_for
 
@@ -115,7 +114,7 @@ def stops_while_suspended(lab: Lab, busy: bool) -> bool:
 
 def suspension(lab: Lab) -> None:
     require(stops_while_suspended(lab, busy=False), "an idle target did not stop while its mirror suspended I/O")
-    expect_failure(stops_while_suspended(lab, busy=True), "a busy target cannot stop while its mirror suspends I/O")
+    require(stops_while_suspended(lab, busy=True), "a busy target did not stop while its mirror suspended I/O")
 
 
 def damage(lab: Lab) -> None:
