@@ -287,7 +287,8 @@ class Datastores(unittest.TestCase):
         withdraw("one")
         serve("one")
         self.assertIn("wrote", guest.stdout.readline())
-        sh(f"qemu-io -rU -n -c 'read -P 5 0 4k' {ONE}/a.qcow2")
+        guest.communicate(timeout=30)  # which writes the image's metadata
+        sh(f"qemu-io -n -c 'read -P 5 0 4k' {ONE}/a.qcow2")
 
     def test_a_write_that_a_handover_drops_is_repeated_on_the_next_server(self):
         guest = self.guest(ONE)
@@ -301,7 +302,8 @@ class Datastores(unittest.TestCase):
         sh("drbdadm secondary one && drbdadm attach one && drbdadm primary --force one")
         serve("one")
         self.assertIn("wrote", guest.stdout.readline())
-        sh(f"qemu-io -rU -n -c 'read -P 5 0 4k' {ONE}/a.qcow2")
+        guest.communicate(timeout=30)  # which writes the image's metadata
+        sh(f"qemu-io -n -c 'read -P 5 0 4k' {ONE}/a.qcow2")
 
     def test_an_image_is_restored_and_rolled_back(self):
         image = f"{ONE}/a.qcow2"
