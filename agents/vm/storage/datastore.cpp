@@ -22,9 +22,9 @@ Status cancel_datastore_writes(const Context& context, const StoppingGuest& gues
         return {};
     }
     std::vector<std::string> cancelled;
-    const Status done = datastore::cancel_pending_writes(
-        guest.paths.value_or(std::vector<std::string>()), context.commands,
-        context.request.deadline, datastore::mount_table, cancelled);
+    Status done = datastore::cancel_pending_writes(guest.paths.value_or(std::vector<std::string>()),
+                                                   context.commands, context.request.deadline,
+                                                   datastore::mount_table, cancelled);
     for (const std::string& name : cancelled) {
         const attrd::PrivateAttribute report{datastore::stale_locks_attribute(name),
                                              context.commands};
