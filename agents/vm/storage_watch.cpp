@@ -176,7 +176,7 @@ Judgement watch_connection(const Context& context, const std::optional<StorageLo
     if (session == Session::working) {
         context.loss.remove();
     }
-    if (session == Session::working || session == Session::unknown) {
+    if (session == Session::working || (session == Session::unknown && !noted)) {
         return judgement;
     }
     const TimePoint now = context.clock.now();

@@ -181,6 +181,15 @@ TEST_F(StorageWatch, an_outage_ends_only_when_the_guest_has_logged_in) {
     EXPECT_EQ(perform("monitor").code, ExitCode::success);
 }
 
+TEST_F(StorageWatch, an_outage_does_not_end_because_the_disks_cannot_be_listed) {
+    cut();
+    EXPECT_EQ(watch(Milliseconds(40000)).code, ExitCode::degraded);
+    host.live_xml = "";
+    host.disks_answer = true;
+    host.silence_of_disks.reset();
+    EXPECT_EQ(watch(Milliseconds(200000)).code, ExitCode::degraded);
+}
+
 TEST_F(StorageWatch, a_target_that_accepts_connections_but_never_responds_is_reported) {
     host.live_xml = xml;
     host.silence_of_disks = Milliseconds(10000);
