@@ -55,7 +55,7 @@ def digest(file: Path) -> str:
 
 @cache
 def version() -> str:
-    text = subprocess.check_output(["clang-tidy", "--version"], text=True, timeout=TIMEOUT)
+    text = subprocess.check_output([tidy_batch.PROGRAM, "--version"], text=True, timeout=TIMEOUT)
     return re.sub(r"Host CPU.*", "", text)
 
 
@@ -73,7 +73,7 @@ def stamp(unit: Unit, selected: set[Path]) -> Path:
 
 def is_clean(unit: Unit, selected: set[Path]) -> bool:
     """Findings outside the selected files are ignored; compiler errors are not."""
-    done = subprocess.run(["clang-tidy", "--quiet", "--header-filter=.*", str(unit.file), "--", *unit.flags],
+    done = subprocess.run([tidy_batch.PROGRAM, "--quiet", "--header-filter=.*", str(unit.file), "--", *unit.flags],
                           capture_output=True, text=True, errors="replace", timeout=TIMEOUT)
     findings = DIAGNOSTIC.split(done.stdout)[1:]
     if done.returncode != 0 and not (done.returncode > 0 and findings):

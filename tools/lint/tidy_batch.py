@@ -12,6 +12,8 @@ from pathlib import Path
 sys.path.append(str(Path(__file__).resolve().parents[2] / "cmake" / "unity"))
 import unity_groups  # noqa: E402
 
+# From version 22 on, the checks skip system headers, on which earlier versions spend most of their time.
+PROGRAM = shutil.which("clang-tidy-22") or "clang-tidy"
 SEPARATOR = "\n#undef TWINSITE_NEXT_SOURCE\n"  # resets the check for duplicate includes
 LOCATION = re.compile(r"^([^\s:][^\n:]*):(\d+):\d+: error: ", re.MULTILINE)
 
@@ -35,7 +37,7 @@ def files_with_errors(batch: list[Path], flags: list[str], settings: list[Path],
             shutil.copy(file, directory)
         combined = directory / "batch.cpp"
         combined.write_text("".join(texts))  # the analyzer and some checks would ignore included sources
-        done = subprocess.run(["clang-tidy", "--quiet", "--header-filter=.*", str(combined), "--", *flags],
+        done = subprocess.run([PROGRAM, "--quiet", "--header-filter=.*", str(combined), "--", *flags],
                               capture_output=True, text=True, errors="replace", timeout=timeout)
     found = {batch[bisect.bisect_left(last_lines, int(line))] if name == str(combined) else Path(name).resolve()
              for name, line in LOCATION.findall(done.stdout)}

@@ -110,7 +110,7 @@ Status check_unmarked(const site::Xml& cib, const std::string& vm) {
 
 Result<NamedDisk> find_unused(Environment& env, const site::Topology& topology,
                               const std::string& name) {
-    const NamedDisk disk = TRY(find_disk(topology, name));
+    NamedDisk disk = TRY(find_disk(topology, name));
     TRY(prove_unused(env, topology, {disk}));
     return disk;
 }

@@ -117,7 +117,7 @@ Result<std::string> firmware_volume_beside(const site::Topology& topology, const
         return bad_request(no_such("LUN", name, {}));
     }
     const auto chosen = lun_for_new_volumes(topology, lun->home, name);
-    const std::string volume = fmt::format("{}/{}-firmware", chosen.value_or(name), vm);
+    std::string volume = fmt::format("{}/{}-firmware", chosen.value_or(name), vm);
     if (!chosen ||
         !(find_disk(topology, volume) || adding_volume(topology, {volume, firmware::volume_mib}))) {
         return bad_request(fmt::format(
