@@ -75,6 +75,20 @@ std::vector<xml::Element> history(const xml::Element& state, std::string_view re
     return {};
 }
 
+/// A shutdown stops them all, and fencing erases their history.
+bool has_active_resources(const xml::Element& state) {
+    const auto left_it_active = [](const xml::Element& call) {
+        const std::string result = call.attribute("rc-code");
+        return call.attribute("id").ends_with("_last_0") && call.attribute("operation") != "stop" &&
+               (result == "0" || result == "8" || call.attribute("op-status") == "-1");
+    };
+    return std::ranges::any_of(state.child("lrm").child("lrm_resources").children("lrm_resource"),
+                               [&](const xml::Element& resource) {
+                                   return std::ranges::any_of(resource.children("lrm_rsc_op"),
+                                                              left_it_active);
+                               });
+}
+
 /// Pacemaker 2.1 writes words, 3 the time since when it holds.
 bool holds(const std::string& value) {
     return !value.empty() && value != "0" && value != "false" && value != "offline";
@@ -225,7 +239,9 @@ Standing standing_of(std::string_view node_state, std::string_view resource) {
     const bool expected_down =
         remote ? holds(state.attribute("node_fenced")) : state.attribute("expected") == "down";
     if (!holds(state.attribute(remote ? "in_ccm" : "crmd"))) {
-        return expected_down ? Standing::down : Standing::unknown;
+        // A new DC also expects the nodes that it has never seen to be down.
+        return expected_down && (remote || !has_active_resources(state)) ? Standing::down
+                                                                         : Standing::unknown;
     }
     if (!remote && state.attribute("join") != "member") {
         return Standing::unknown;
