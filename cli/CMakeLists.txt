@@ -7,15 +7,13 @@ twinsite_program(
 target_compile_definitions(
   twinsite PRIVATE TWINSITE_VERSION="${PROJECT_VERSION}"
                    TWINSITE_REHEARSE="${CMAKE_INSTALL_FULL_LIBEXECDIR}/twinsite-lab/twinsite-rehearse")
-install(DIRECTORY ${PROJECT_SOURCE_DIR}/examples DESTINATION ${CMAKE_INSTALL_DOCDIR})
+install(DIRECTORY ${PROJECT_SOURCE_DIR}/examples DESTINATION ${CMAKE_INSTALL_DOCDIR} PATTERN agent EXCLUDE)
 install(FILES ${PROJECT_SOURCE_DIR}/share/topology.schema.json DESTINATION ${TWINSITE_DATA_DIR})
 install(DIRECTORY ${PROJECT_SOURCE_DIR}/share/monitoring DESTINATION ${TWINSITE_DATA_DIR})
 install(DIRECTORY ${PROJECT_SOURCE_DIR}/share/systemd/ DESTINATION lib/systemd/system
         PATTERN 10-sandbox.conf EXCLUDE)
 install(DIRECTORY ${PROJECT_SOURCE_DIR}/share/systemd/pacemaker.service.d/
         DESTINATION lib/systemd/system/pacemaker_remote.service.d PATTERN 60-* EXCLUDE)
-install(FILES ${PROJECT_SOURCE_DIR}/share/udev/59-twinsite-guest-data.rules DESTINATION lib/udev/rules.d)
-install(PROGRAMS ${PROJECT_SOURCE_DIR}/share/udev/initramfs-hook DESTINATION share/initramfs-tools/hooks RENAME twinsite)
 foreach(service load metrics site-map)
   install(FILES ${PROJECT_SOURCE_DIR}/share/systemd/10-sandbox.conf
           DESTINATION lib/systemd/system/twinsite-${service}.service.d)

@@ -43,7 +43,7 @@ def install(build, suite, packages=None):
 
 def install_tree(build, suite):
     done = subprocess.run(
-        ["cmake", "--install", str(Path(build).resolve()), "--strip"],
+        ["cmake", "--install", str(Path(build).resolve()), "--strip", "--component", "Unspecified"],  # not the headers
         env={"PATH": "/usr/bin:/bin", "DESTDIR": str(stage(suite))},
         stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, timeout=120,
     )  # fmt: skip

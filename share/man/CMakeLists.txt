@@ -5,8 +5,11 @@ set(TWINSITE_LIBEXEC ${CMAKE_INSTALL_FULL_LIBEXECDIR}/twinsite)
 set(TWINSITE_DATA ${CMAKE_INSTALL_PREFIX}/${TWINSITE_DATA_DIR})
 string(TIMESTAMP date "%Y-%m-%d" UTC) # SOURCE_DATE_EPOCH counts
 
-set(pages drbd-handler.8 twinsite-arbiter.8 twinsite-firmware-state.8 twinsite-lab.8
-          twinsite-libvirt-hook.8 twinsite-multipath.8 twinsite-topology.5 twinsite-watchdog.8 twinsite.8 twinsited.8)
+set(pages drbd-handler.8 twinsite-firmware-state.8 twinsite-multipath.8)
+if(NOT TWINSITE_AGENTS_ONLY)
+  list(APPEND pages twinsite-arbiter.8 twinsite-lab.8 twinsite-libvirt-hook.8 twinsite-topology.5 twinsite-watchdog.8
+       twinsite.8 twinsited.8)
+endif()
 foreach(page ${pages})
   configure_file(${page} ${manual}/${page} @ONLY)
 endforeach()
@@ -27,7 +30,9 @@ endfunction()
 
 find_program(XSLTPROC xsltproc)
 if(XSLTPROC)
-  twinsite_manual(fence_arbiter.8 fence.xsl fence_arbiter_program --action=metadata)
+  if(NOT TWINSITE_AGENTS_ONLY)
+    twinsite_manual(fence_arbiter.8 fence.xsl fence_arbiter_program --action=metadata)
+  endif()
   twinsite_manual(fence_netpdu.8 fence.xsl fence_netpdu --action=metadata)
   twinsite_manual(ocf_twinsite_iscsi-initiator.7 ocf.xsl agent_iscsi_initiator meta-data)
   twinsite_manual(ocf_twinsite_iscsi-target.7 ocf.xsl agent_iscsi_target meta-data)

@@ -14,3 +14,8 @@ if(NOT TWINSITE_SANITIZE)
   set_tests_properties(contract.Build.vm_front_end_does_not_load_libvirt PROPERTIES LABELS contract TIMEOUT 60
                        PASS_REGULAR_EXPRESSION "libc[.]so" FAIL_REGULAR_EXPRESSION "libvirt")
 endif()
+
+if(NOT TWINSITE_SANITIZE)
+  add_test(NAME contract.Build.library COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/library_test.py ${PROJECT_BINARY_DIR})
+  set_tests_properties(contract.Build.library PROPERTIES LABELS contract TIMEOUT 600)
+endif()

@@ -1,0 +1,7 @@
+cmake_minimum_required(VERSION 3.25)
+project(marker LANGUAGES CXX)
+
+find_package(twinsite REQUIRED)
+add_executable(marker marker.cpp)
+target_link_libraries(marker PRIVATE twinsite::twinsite)
+install(TARGETS marker DESTINATION lib/ocf/resource.d/example)
