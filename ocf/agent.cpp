@@ -38,6 +38,21 @@ bool offers(const Description& description, std::string_view action) {
                        [&](const ActionSpec& spec) { return spec.name == action; });
 }
 
+/// Shortens the value that a long REASON quotes, so that Pacemaker does not cut the explanation.
+std::string with_short_value(std::string reason) {
+    constexpr std::size_t shortest_value = 16;
+    const std::size_t open = reason.find('"');
+    const std::size_t close = open == std::string::npos ? open : reason.find("\" ", open + 1);
+    if (reason.size() <= reason_limit || close == std::string::npos) {
+        return reason;
+    }
+    const std::size_t length = close - open - 1;
+    const std::size_t room = reason_limit - std::min(reason_limit, reason.size() - length);
+    return reason.replace(
+        open + 1, length,
+        one_line(reason.substr(open + 1, length), std::max(room, shortest_value)));
+}
+
 int finish(const Outcome& outcome, const Environment& environment) {
     if (!outcome.reason.empty()) {
         log::notice("{}", outcome.reason);
@@ -112,9 +127,11 @@ Outcome outcome_of(const Status& status) {
 int exit_code_with_reason(const Outcome& outcome, const Environment& environment) {
     if (!outcome.reason.empty()) {
         const auto prefix = environment.find("OCF_EXIT_REASON_PREFIX");
-        fmt::print(stderr, "{}{}\n",
-                   prefix == environment.end() ? "ocf-exit-reason:" : prefix->second,
-                   one_line(outcome.reason, reason_limit));
+        fmt::print(
+            stderr, "{}{}\n", prefix == environment.end() ? "ocf-exit-reason:" : prefix->second,
+            one_line(outcome.code == ExitCode::not_configured ? with_short_value(outcome.reason)
+                                                              : outcome.reason,
+                     reason_limit));
     }
     return static_cast<int>(outcome.code);
 }
