@@ -44,11 +44,13 @@ void withdraw_status(const Context& context, const std::string& file, std::strin
     }
 }
 
-Exit show_status(const Context& context, const StatusFlags& flags, const site::Topology& topology) {
-    const auto status = operations::read_status(context.env, topology, flags.nodes);
+Exit show_status(const Context& context, const StatusFlags& flags,
+                 const std::optional<site::Topology>& topology) {
+    const auto status = topology ? operations::read_status(context.env, *topology, flags.nodes)
+                                 : operations::read_status_without_topology(context.env);
     if (!status) {
         withdraw_status(context, flags.file, status.error().message);
-        return report(context, status.error(), Exit::cluster);
+        return report(context, status.error(), topology ? Exit::cluster : exit_for(status.error()));
     }
     if (context.json) {
         print_json(operations::to_json(*status), context.one_line);
@@ -77,17 +79,21 @@ Result<Exit> status_action(Context& context, const StatusFlags& flags) {
         });
         return Exit::usage;
     }
-    const auto topology = operations::load_topology(context.env);
-    if (!topology) {
-        withdraw_status(context, flags.file,
-                        "its topology file is invalid; run \"twinsite check\" for details");
-        return fail(topology.error());
+    std::optional<site::Topology> topology;
+    if (flags.nodes || !operations::lacks_topology(context.env)) {
+        auto loaded = operations::load_topology(context.env);
+        if (!loaded) {
+            withdraw_status(context, flags.file,
+                            "its topology file is invalid; run \"twinsite check\" for details");
+            return fail(loaded.error());
+        }
+        topology = *std::move(loaded);
     }
     context.one_line = flags.watch;
     const bool clears = flags.watch && !context.json && ::isatty(STDOUT_FILENO) == 1;
     for (;;) {
         fmt::print("{}", clears ? "\x1b[H\x1b[2J" : "");
-        const Exit shown = show_status(context, flags, *topology);
+        const Exit shown = show_status(context, flags, topology);
         if (!flags.watch || std::fflush(stdout) != 0) {
             return shown; // main() reports a failed write
         }
@@ -153,7 +159,8 @@ Exit show_check(const Context& context, const operations::CheckReport& checked) 
     }
     print_sentences(checked.not_compared);
     if (exit_for(checked.findings) == Exit::fine) {
-        fmt::print("{}: no {}problems found\n", context.env.topology_file,
+        fmt::print("{}: no {}problems found\n",
+                   checked.capacity ? context.env.topology_file : "CIB",
                    checked.not_compared.empty() ? "" : "other ");
     }
     return exit_for(checked.findings);

@@ -103,7 +103,7 @@ void print_times(const site::Times& times, bool partition, bool remote_nodes) {
     }
 }
 
-void print_whatif(const Context& /*context*/, const operations::LiveWhatIfReport& live) {
+void print_whatif(const Context& context, const operations::LiveWhatIfReport& live) {
     fmt::print("Pacemaker, from the current cluster state{}, would:\n",
                live.seen_from.empty() ? "" : " and seen from " + live.seen_from);
     for (const auto& movement : live.movements) {
@@ -123,7 +123,14 @@ void print_whatif(const Context& /*context*/, const operations::LiveWhatIfReport
         fmt::print("These nodes would have no quorum.\n");
     }
     if (live.needs_go_live) {
-        fmt::print(go_live_hint);
+        fmt::print("{}", live.findings ? "Any further failover requires an operator; see \"Site "
+                                         "failover\" in by-hand.md.\n"
+                                       : go_live_hint);
+    }
+    if (live.findings) {
+        print_findings(context, *live.findings);
+        fmt::print("There is no {}, so sites, LUNs and VMs were derived from the CIB.\n",
+                   context.env.topology_file);
     }
 }
 

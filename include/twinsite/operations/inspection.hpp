@@ -7,6 +7,7 @@
 #include <twinsite/site/capacity.hpp>
 #include <twinsite/site/vm_list.hpp>
 
+#include <memory>
 #include <string>
 #include <vector>
 
@@ -17,7 +18,13 @@ struct StatusReport {
     std::vector<site::Finding> findings; ///< sorted
     bool all_nodes = false;
     std::vector<std::string> not_compared{}; ///< a sentence for each check that was not possible
+    /// Only without a topology file: what MAP refers to.
+    std::shared_ptr<const site::Topology> derived{};
 };
+/// Whether the default topology file is meant and does not exist.
+bool lacks_topology(const Environment& env);
+/// From the CIB alone.
+Result<StatusReport> read_status_without_topology(Environment& env);
 /// ALL_NODES: also asks the other nodes, over ssh. TOPOLOGY must outlive the report.
 Result<StatusReport> read_status(Environment& env, const site::Topology& topology,
                                  bool all_nodes = false);

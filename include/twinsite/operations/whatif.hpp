@@ -40,8 +40,13 @@ struct LiveWhatIfReport {
     bool needs_go_live = false;
     std::vector<std::string> failed_nodes{};
     site::Outcome outcome{};
+    /// Only without a topology file: what is wrong with the configuration.
+    std::optional<std::vector<site::Finding>> findings{};
 
-    [[nodiscard]] bool survives() const { return vms_down.empty() && vms_waiting.empty(); }
+    [[nodiscard]] bool survives() const {
+        return vms_down.empty() && vms_waiting.empty() &&
+               (!findings || site::verdict_of(*findings) == site::ClusterVerdict::ok);
+    }
 };
 Result<LiveWhatIfReport> simulate_failure(Environment& env, const WhatIfRequest& request);
 Json to_json(const LiveWhatIfReport& report);

@@ -150,6 +150,10 @@ Json capacity_json(const site::CapacityReport& report) {
 } // namespace
 
 Result<CheckReport> check_topology(Environment& env, const CheckRequest& request) {
+    if (request.live && request.rvtools.file.empty() && lacks_topology(env)) {
+        auto status = TRY(read_status_without_topology(env));
+        return CheckReport{std::move(status.findings), {}, std::move(status.not_compared)};
+    }
     auto loaded = TRY(or_bad_request(config::load_topology(env.topology_file)));
     if (!loaded.topology) {
         return CheckReport{std::move(loaded.findings)};
@@ -189,6 +193,8 @@ Json to_json(const CheckReport& report) {
     }
     if (report.capacity) {
         json["capacity"] = capacity_json(*report.capacity);
+    }
+    if (report.capacity || !report.not_compared.empty()) {
         json["not_compared"] = report.not_compared;
     }
     return json;

@@ -1,3 +1,4 @@
+#include "lib/operations/status/survey.hpp"
 #include "lib/operations/vms/lease.hpp"
 #include "lib/operations/vms/migration_states.hpp"
 
@@ -216,7 +217,7 @@ bool is_current_migration(const site::Finding& finding, site::ClusterSnapshot& s
 }
 
 void add_migration_findings(Environment& env, const site::ClusterSnapshot& snapshot,
-                            StatusReport& report) {
+                            StatusReport& report, const site::ResourceAliases& aliases = {}) {
     for (const auto& [id, progress] : running_migrations(env, snapshot.state)) {
         if (progress) {
             report.findings.push_back(
@@ -226,7 +227,8 @@ void add_migration_findings(Environment& env, const site::ClusterSnapshot& snaps
         }
     }
     for (const site::VmEntry& vm : report.map.vms) {
-        const site::ResourceState* resource = snapshot.state.resource(site::vm_id(vm.vm->name));
+        const site::ResourceState* resource =
+            snapshot.state.resource(aliases.to_actual(site::vm_id(vm.vm->name)));
         if (const auto hold =
                 resource == nullptr ? std::nullopt : current_hold(env, snapshot.cib, *resource)) {
             report.findings.push_back({"vm-migration-waiting", site::Severity::warning,
@@ -279,11 +281,20 @@ void add_single_port_findings(const site::Topology& topology, const site::Cluste
     }
 }
 
-} // namespace
+void add_manual_resource_findings(Environment& env, const site::Topology& topology,
+                                  const site::ClusterSnapshot& snapshot, StatusReport& report) {
+    auto survey = read_survey(env, snapshot.cib, snapshot.state, &topology);
+    if (!survey) {
+        return report.findings.push_back(
+            {"cib-not-understood", site::Severity::warning, topology.cluster,
+             "the manually added resources were not checked: " + survey.error().message,
+             "See \"crm_verify -LV\"."});
+    }
+    std::ranges::move(survey->findings, std::back_inserter(report.findings));
+    std::ranges::move(survey->not_compared, std::back_inserter(report.not_compared));
+}
 
-Result<StatusReport> read_status(Environment& env, const site::Topology& topology, bool all_nodes) {
-    auto live = TRY(read_cluster(env));
-    const Status paths = read_path_states(env, topology, live.state);
+site::ClusterSnapshot snapshot_of(Environment& env, const site::Topology& topology, Live live) {
     site::ClusterSnapshot snapshot{.cib = std::move(live.cib),
                                    .state = std::move(live.state),
                                    .now = env.unix_time_ms() / 1000};
@@ -293,6 +304,39 @@ Result<StatusReport> read_status(Environment& env, const site::Topology& topolog
     if (topology.policy.isolation == site::Isolation::arbitrated) {
         snapshot.arbiter = env.cluster.arbiter();
     }
+    return snapshot;
+}
+
+} // namespace
+
+Result<StatusReport> read_status_without_topology(Environment& env) {
+    auto live = TRY(read_cluster_instead_of_topology(env));
+    const auto survey =
+        std::make_shared<const site::Survey>(TRY(read_survey(env, live.cib, live.state, nullptr)));
+    const site::Topology& topology = survey->topology;
+    const Status paths = read_path_states(env, topology, live.state);
+    site::ClusterSnapshot snapshot = snapshot_of(env, topology, std::move(live));
+    auto assessed = site::assess(*survey, snapshot);
+    StatusReport report{std::move(assessed.map),
+                        std::move(assessed.findings),
+                        false,
+                        survey->not_compared,
+                        {survey, &topology}};
+    std::erase_if(report.findings,
+                  [&](const site::Finding& each) { return is_current_migration(each, snapshot); });
+    report.map.seen_at = local_time(snapshot.now);
+    if (!paths) {
+        report.not_compared.push_back("storage paths not checked: " + paths.error().message);
+    }
+    add_migration_findings(env, snapshot, report, survey->aliases);
+    site::sort_findings(report.findings);
+    return report;
+}
+
+Result<StatusReport> read_status(Environment& env, const site::Topology& topology, bool all_nodes) {
+    auto live = TRY(read_cluster(env));
+    const Status paths = read_path_states(env, topology, live.state);
+    site::ClusterSnapshot snapshot = snapshot_of(env, topology, std::move(live));
     auto assessed = site::assess(topology, snapshot);
     StatusReport report{std::move(assessed.map), std::move(assessed.findings), all_nodes};
     std::erase_if(report.findings,
@@ -311,6 +355,7 @@ Result<StatusReport> read_status(Environment& env, const site::Topology& topolog
         add_watchdog_findings(env, topology, report);
     }
     add_migration_findings(env, snapshot, report);
+    add_manual_resource_findings(env, topology, snapshot, report);
     explain_reboot_stays(snapshot, report);
     add_unfinished_findings(env, topology, report);
     site::sort_findings(report.findings);
@@ -331,6 +376,9 @@ Json to_json(const StatusReport& report) {
               {"quorum", map.quorum ? quorum_json(*map.quorum) : Json()}};
     if (report.all_nodes || !report.not_compared.empty()) {
         json["not_compared"] = report.not_compared;
+    }
+    if (report.derived) {
+        json["derived"] = true;
     }
     if (map.arbiter) {
         json["arbiter"] = arbiter_json(*map.arbiter);

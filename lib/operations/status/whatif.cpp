@@ -1,5 +1,8 @@
+#include "lib/operations/status/survey.hpp"
+
 #include <twinsite/base/text.hpp>
 #include <twinsite/cluster/simulation.hpp>
+#include <twinsite/operations/inspection.hpp>
 #include <twinsite/operations/json.hpp>
 #include <twinsite/operations/live.hpp>
 #include <twinsite/operations/whatif.hpp>
@@ -35,6 +38,7 @@ Status take_vm_setting(site::Vm& vm, const std::string& key, const std::string& 
 
 Status check_simulated_luns(const site::Topology& topology, const site::Vm& vm) {
     std::vector<std::string> known;
+    known.reserve(topology.luns.size());
     for (const site::Lun& lun : topology.luns) {
         known.push_back(lun.name);
     }
@@ -215,13 +219,15 @@ Json to_json(const WhatIfReport& report) {
     return json;
 }
 
-Result<LiveWhatIfReport> simulate_failure(Environment& env, const WhatIfRequest& request) {
-    const auto topology = TRY(load_topology(env));
+namespace {
+
+Result<site::Failure> failure_for_scheduler(const site::Topology& topology,
+                                            const WhatIfRequest& request) {
     if (!request.add_vms.empty()) {
         return bad_request(
             "--add-vm cannot be used with --live, because the cluster does not have that VM");
     }
-    const auto failure = TRY(or_bad_request(site::parse_failure(topology, request.fail)));
+    auto failure = TRY(or_bad_request(site::parse_failure(topology, request.fail)));
     if (!failure.unpowered.empty() || !failure.pdus.empty()) {
         return bad_request(std::string(failure.pdus.empty() ? "power" : "pdu") +
                            ":NAME cannot be used with --live: Pacemaker's scheduler assumes "
@@ -231,34 +237,78 @@ Result<LiveWhatIfReport> simulate_failure(Environment& env, const WhatIfRequest&
         return bad_request("fabric:NUMBER cannot be used with --live: Pacemaker's scheduler does "
                            "not know the paths; try it without --live");
     }
-    auto live = TRY(read_cluster(env));
-    const cluster::Event event = scheduler_event(topology, failure);
+    return failure;
+}
+
+Result<LiveWhatIfReport> run_scheduler(Environment& env, const site::Topology& topology,
+                                       const site::Failure& failure, Live live,
+                                       const site::ResourceAliases& aliases = {}) {
+    cluster::Event event = scheduler_event(topology, failure);
+    for (auto& [node, mirror] : event.failed_mirrors) {
+        mirror = aliases.to_actual(mirror);
+    }
     cluster::happen(live.cib, event);
     const auto dead = nodes_dead_after(topology, event);
-    const auto movements = site::with_restart_policies(topology, live.state,
-                                                       TRY(env.cluster.simulate(live.cib)), dead);
-    site::Outcome outcome = site::outcome_of(topology, live.state, movements, dead);
-    site::predict_paths(topology, failure, outcome);
-    return LiveWhatIfReport{.seen_from = failure.link ? topology.sites.front() : "",
+    auto movements = TRY(env.cluster.simulate(live.cib));
+    aliases.to_usual(live.state);
+    aliases.to_usual(movements);
+    movements = site::with_restart_policies(topology, live.state, std::move(movements), dead);
+    LiveWhatIfReport report{.seen_from = failure.link ? topology.sites.front() : "",
                             .movements = movements,
                             .vms_down = site::vms_down(topology, live.state, movements, dead),
                             .vms_waiting = site::vms_waiting(topology, live.state, movements, dead),
                             .quorum_lost = event.quorum_lost,
-                            .needs_go_live = site::what_if(topology, failure).needs_go_live,
                             .failed_nodes = event.failed_nodes,
-                            .outcome = std::move(outcome)};
+                            .outcome = site::outcome_of(topology, live.state, movements, dead)};
+    site::predict_paths(topology, failure, report.outcome);
+    for (site::Movement& movement : report.movements) {
+        movement.resource = aliases.to_actual(movement.resource);
+    }
+    return report;
+}
+
+Result<LiveWhatIfReport> simulate_without_topology(Environment& env, const WhatIfRequest& request) {
+    auto live = TRY(read_cluster_instead_of_topology(env));
+    auto survey = TRY(read_survey(env, live.cib, live.state, nullptr));
+    const auto failure = TRY(failure_for_scheduler(survey.topology, request));
+    auto report =
+        TRY(run_scheduler(env, survey.topology, failure, std::move(live), survey.aliases));
+    report.needs_go_live = report.quorum_lost && !report.failed_nodes.empty();
+    // The scheduler knows nothing of a missing monitor or fence handler.
+    report.findings = std::move(survey.findings);
+    site::sort_findings(*report.findings);
+    return report;
+}
+
+} // namespace
+
+Result<LiveWhatIfReport> simulate_failure(Environment& env, const WhatIfRequest& request) {
+    if (lacks_topology(env)) {
+        return simulate_without_topology(env, request);
+    }
+    const auto topology = TRY(load_topology(env));
+    const auto failure = TRY(failure_for_scheduler(topology, request));
+    auto live = TRY(read_cluster(env));
+    auto report = TRY(run_scheduler(env, topology, failure, std::move(live)));
+    report.needs_go_live = site::what_if(topology, failure).needs_go_live;
+    return report;
 }
 
 Json to_json(const LiveWhatIfReport& report) {
     const Json fates = predicted_json(report.outcome);
-    return {{"movements", to_json(report.movements)},
-            {"failed_nodes", report.failed_nodes},
-            {"luns", fates.at("luns")},
-            {"vms", fates.at("vms")},
-            {"vms_down", report.vms_down},
-            {"vms_waiting", report.vms_waiting},
-            {"quorum_lost", report.quorum_lost},
-            {"needs_go_live", report.needs_go_live}};
+    Json json{{"movements", to_json(report.movements)},
+              {"failed_nodes", report.failed_nodes},
+              {"luns", fates.at("luns")},
+              {"vms", fates.at("vms")},
+              {"vms_down", report.vms_down},
+              {"vms_waiting", report.vms_waiting},
+              {"quorum_lost", report.quorum_lost},
+              {"needs_go_live", report.needs_go_live}};
+    if (report.findings) {
+        json["derived"] = true;
+        json["findings"] = to_json(*report.findings);
+    }
+    return json;
 }
 
 } // namespace twinsite::operations

@@ -1,3 +1,5 @@
+#include "lib/operations/topology/local_sources.hpp"
+
 #include <twinsite/base/file.hpp>
 #include <twinsite/base/input_text.hpp>
 #include <twinsite/base/text.hpp>
@@ -215,6 +217,16 @@ void add_load_errors(site::Imported& imported) {
 }
 
 } // namespace
+
+Result<site::ImportSources> local_import_sources(Environment& env,
+                                                 const site::ClusterState& state) {
+    site::ImportSources sources;
+    ImportRequest request;
+    default_to_local_files(env, request);
+    add_running_resources(state, sources);
+    TRY(read_import_files(request, sources));
+    return sources;
+}
 
 Result<site::Imported> import_topology(Environment& env, ImportRequest request) {
     site::ImportSources sources;

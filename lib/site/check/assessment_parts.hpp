@@ -25,6 +25,10 @@ std::string failure_summary(const ResourceState& resource);
 std::vector<Finding> check_resources(const Topology& topology, const ClusterState& state,
                                      const SiteMap& map);
 
+/// The same for a resource that is not in the site map, which is also reported if it is stopped.
+void check_other_resource(const ResourceState& resource, bool is_fence_device,
+                          const ClusterState& state, std::vector<Finding>& findings);
+
 /// Nodes, links, the witness and thin pools.
 std::vector<Finding> check_infrastructure(const ClusterState& state, const SiteMap& map);
 

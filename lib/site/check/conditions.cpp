@@ -313,6 +313,22 @@ std::vector<Finding> check_resources(const Topology& topology, const ClusterStat
     return findings;
 }
 
+void check_other_resource(const ResourceState& resource, bool is_fence_device,
+                          const ClusterState& state, std::vector<Finding>& findings) {
+    if (is_fence_device) {
+        return check_fence_device(&resource, "its nodes", findings);
+    }
+    const bool down = resource.running.empty() && !resource.disabled;
+    if (down) {
+        const std::string failures = failure_summary(resource);
+        findings.push_back({"resource-not-running", Severity::error, resource.id,
+                            "it is not running" + (failures.empty() ? "" : ": " + failures),
+                            fmt::format("See \"crm_resource --why -r {}\".", resource.id)});
+    }
+    check_results(resource, down, findings);
+    check_managed(resource, state, findings);
+}
+
 std::vector<Finding> check_infrastructure(const ClusterState& state, const SiteMap& map) {
     std::vector<Finding> findings;
     if (property_is_true(state, "maintenance-mode")) {

@@ -164,7 +164,7 @@ private:
             return;
         }
         for (std::size_t i = 1; i < set.resources.size(); ++i) {
-            bind(set.resources[i], set.resources[i - 1], score, set);
+            bind(set.resources[i], set.resources[i - 1], score, set, set);
         }
     }
 
@@ -174,14 +174,14 @@ private:
         if (order_) {
             for (const std::string& first : ends(one, false)) {
                 for (const std::string& then : ends(other, true)) {
-                    bind(then, first, {}, one);
+                    bind(then, first, {}, one, other);
                 }
             }
             return;
         }
         for (const std::string& resource : ends(one, true)) {
             for (const std::string& with : ends(other, false)) {
-                bind(resource, with, score(), one);
+                bind(resource, with, score(), one, other);
             }
         }
     }
@@ -195,7 +195,7 @@ private:
     }
 
     void bind(const std::string& resource, const std::string& with, std::string_view score,
-              const Set& set) {
+              const Set& set, const Set& next) {
         Bond bond;
         bond.constraint = id_;
         bond.resource = resource;
@@ -205,15 +205,20 @@ private:
         if (order_) {
             const std::string_view kind =
                 set.kind.empty() ? constraint_.get("kind") : std::string_view(set.kind);
-            const bool optional =
+            bond.optional =
                 kind == "Optional" || (kind.empty() && constraint_.has("score") &&
                                        score_of(constraint_.get("score")).value_or(0) == 0);
             bond.serialize = kind == "Serialize";
-            bond.strict = !optional && !bond.serialize &&
-                          parse_boolean(constraint_.get("symmetrical")).value_or(true);
+            bond.symmetrical = parse_boolean(constraint_.get("symmetrical")).value_or(true);
+            bond.strict = !bond.optional && !bond.serialize && bond.symmetrical;
             bond.stops = set.action == "stop" || set.action == "demote";
-        } else if (constraint_.get("node-attribute") != "#uname") {
-            bond.by = constraint_.get("node-attribute");
+            bond.with_promoted = set.action == "promote";
+        } else {
+            if (constraint_.get("node-attribute") != "#uname") {
+                bond.by = constraint_.get("node-attribute");
+            }
+            bond.resource_promoted = is_promoted_role(set.role);
+            bond.with_promoted = is_promoted_role(next.role);
         }
         work_.bonds.push_back(std::move(bond));
     }

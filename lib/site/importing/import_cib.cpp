@@ -166,29 +166,43 @@ Status check_form(const Xml& cib, const Xml* configuration) {
 
 } // namespace
 
-Result<Imported> import_cib(const Xml& cib, const ImportSources& given) {
+Result<const Xml*> importing::configuration_of(const Xml& cib) {
     const Xml* configuration = cib.child("configuration");
     TRY(check_form(cib, configuration));
+    return configuration;
+}
+
+Status importing::read_sources(Working& work) {
+    import_nodes(work);
+    for (const auto read : {read_corosync_file, read_drbd_files}) {
+        TRY(read(work));
+    }
+    read_constraints(work);
+    return {};
+}
+
+void importing::derive_topology(Working& work) {
+    import_luns(work);
+    import_vms(work);
+    import_placement_rules(work);
+    sort_preferences(work);
+    import_homes(work);
+    import_power(work);
+    import_fencing_levels(work);
+    import_policy(work);
+    compare_properties(work);
+    report_leftovers(work);
+}
+
+Result<Imported> import_cib(const Xml& cib, const ImportSources& given) {
+    const Xml* configuration = TRY(importing::configuration_of(cib));
     ImportSources sources = given;
     if (sources.running_on.empty()) {
         sources.running_on = importing::last_places(cib);
     }
     importing::Working work{*configuration, sources, Inventory(*configuration)};
-    importing::import_nodes(work);
-    for (const auto read : {importing::read_corosync_file, importing::read_drbd_files}) {
-        TRY(read(work));
-    }
-    importing::read_constraints(work);
-    importing::import_luns(work);
-    importing::import_vms(work);
-    importing::import_placement_rules(work);
-    importing::sort_preferences(work);
-    importing::import_homes(work);
-    importing::import_power(work);
-    importing::import_fencing_levels(work);
-    importing::import_policy(work);
-    importing::compare_properties(work);
-    importing::report_leftovers(work);
+    TRY(importing::read_sources(work));
+    importing::derive_topology(work);
     sort_findings(work.findings);
     return Imported{std::move(work.topology), std::move(work.findings)};
 }

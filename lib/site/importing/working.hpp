@@ -50,6 +50,10 @@ struct Bond {
     bool stops = false;     ///< an order of stops, not of starts
     bool strict = false;    ///< an order that binds where only one of the two is started or stopped
     bool serialize = false; ///< an order of any kind, but never both at once
+    bool optional = false;  ///< an order that holds only if both actions are scheduled
+    bool symmetrical = true;
+    bool with_promoted = false;     ///< it refers to the promotion of WITH
+    bool resource_promoted = false; ///< a colocation of the promoted instance of RESOURCE
     bool placed = false;
 };
 
@@ -102,6 +106,13 @@ struct Working {
     /// What must be mended before anything is applied.
     void in_the_way(std::string where, std::string problem, std::string remedy);
 };
+
+/// The <configuration> of CIB, if that can be imported.
+Result<const Xml*> configuration_of(const Xml& cib);
+/// The steps up to read_constraints().
+Status read_sources(Working& work);
+/// The remaining steps.
+void derive_topology(Working& work);
 
 // The steps, in this order.
 void import_nodes(Working& work);

@@ -66,6 +66,7 @@ const std::map<std::string_view, Names> site_folders{
     {"check", {"model", "predict", "render", "status"}},
     {"change", {"model", "check", "predict", "status"}},
     {"importing", {"model", "render"}},
+    {"survey", {"model", "check", "importing"}},
 };
 
 /// The public headers of each of these folders: include/twinsite/site has them side by side.
@@ -107,6 +108,7 @@ const std::map<std::string_view, Names> site_headers{
      {"addition", "change", "disk_move", "domain_edit", "drain", "go_live", "hardware_edit", "move",
       "power", "preserved", "probe_history", "resolve", "xml_patch"}},
     {"importing", {"import"}},
+    {"survey", {"survey"}},
 };
 
 /// What the headers of a C library begin with, and the only folders that include them.

@@ -24,11 +24,12 @@ std::string text_of(const std::filesystem::path& file) {
     return text.value_or("");
 }
 
-/// All C++ below FOLDER but for the files called SPARED.
+/// All C++ and Python below FOLDER but for the files called SPARED.
 std::string sources(const std::filesystem::path& folder, const std::string& spared) {
     std::string all;
     for (const auto& entry : std::filesystem::recursive_directory_iterator(root / folder)) {
-        if (entry.path().extension() == ".cpp" && entry.path().filename() != spared) {
+        if ((entry.path().extension() == ".cpp" || entry.path().extension() == ".py") &&
+            entry.path().filename() != spared) {
             all += text_of(entry.path());
         }
     }
