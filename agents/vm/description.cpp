@@ -432,7 +432,7 @@ const ocf::Description& description() {
                     {.name = "monitor", .timeout = 30, .interval = 60, .depth = 10},
                     {.name = "monitor", .timeout = 60, .interval = 120, .depth = 20},
                     {.name = "reload-agent", .timeout = 10},
-                    {.name = "migrate_to", .timeout = 120},
+                    {.name = "migrate_to", .timeout = 1800},
                     {.name = "migrate_from", .timeout = 60},
                     {.name = "validate-all", .timeout = 10}}};
     return it;

@@ -14,6 +14,7 @@ from xml.etree import ElementTree
 
 from . import bmc, files, instances, keeper, machine, multipath, network, pdu, power, programs, remote, root, slow, used_disk, witness
 from . import node as nodes
+from .by_hand import scenario as by_hand
 from .features import scenario as features
 from .layout import CACHE, COMMAND, FULL, INSTALLED, NETWORKS, NODE_MIB, SOURCE, STATE, STOCK, LabError, Layout, current, fabrics
 from .life_cycle import scenario as life_cycle
@@ -469,6 +470,9 @@ def parser():
         command = add("features", lambda a: features.run(a, run_command), "test multipath, datastores, TPMs and reservations")
         add_programs(command)
         features.add_options(command)
+        command = add("by-hand", lambda a: by_hand.run(a, run_command), "configure empty hosts with pcs or crm, and inject faults")
+        add_programs(command)
+        by_hand.add_options(command)
     add("instances", lambda arguments: instances.require_single(current()), "fail if a guest has more than one qemu process")
     command = add("check", check, "whether a lab can come up here")
     command.add_argument("--memory-mib", type=int, default=LAB_MIB)

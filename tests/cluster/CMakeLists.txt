@@ -59,7 +59,11 @@ foreach(parts multipath datastore_images tpm_reservations) # the parts in one na
 endforeach()
 add_test(NAME cluster.planned_work COMMAND ${PROJECT_SOURCE_DIR}/lab/lab features --part planned_work --build ${PROJECT_BINARY_DIR})
 add_test(NAME cluster.one_fault COMMAND ${PROJECT_SOURCE_DIR}/lab/lab features --part one_fault --build ${PROJECT_BINARY_DIR})
-set_tests_properties(cluster.planned_work cluster.one_fault PROPERTIES LABELS scenarios TIMEOUT 9000 RUN_SERIAL TRUE)
+foreach(tool pcs crm)
+  add_test(NAME cluster.by_hand_${tool} COMMAND ${PROJECT_SOURCE_DIR}/lab/lab by-hand ${tool} --build ${PROJECT_BINARY_DIR})
+endforeach()
+set_tests_properties(cluster.planned_work cluster.one_fault cluster.by_hand_pcs cluster.by_hand_crm
+                     PROPERTIES LABELS scenarios TIMEOUT 9000 RUN_SERIAL TRUE)
 foreach(pool thick thin)
   add_test(NAME cluster.storage_${pool} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/storage/run ${pool})
   set_tests_properties(cluster.storage_${pool} PROPERTIES LABELS scenarios TIMEOUT 3600 RUN_SERIAL TRUE

@@ -19,7 +19,7 @@ class Suite:
 # In order of execution. A test belongs to the last suite that matches it, so no test is left without one.
 SUITES = [
     Suite("unit", ".", 0, default=True),
-    Suite("host", "host ", 2, default=True),
+    Suite("host", "host ", 3, default=True),
     Suite("conformance", "host .*Ocf", 2),
     Suite("truth", "host .*Truth", 0),
     Suite("truth-sample", "host .*Truth.*(apc_rpdu2|eaton_g3|netio_json)", 2, default=True),
@@ -48,7 +48,7 @@ MINUTES = {name: minutes for minutes, names in {
     12: "mirror site_actions losses storage_thick target_moves volumes",
     15: "host truth weekly vm_migration recovery tpm_reservations datastore_images",
     20: "load remote power xen vmware",
-    25: "life_cycle isolation deploy disk_moves fuzz",
+    25: "by_hand_pcs by_hand_crm life_cycle isolation deploy disk_moves fuzz",
     30: "safety second_fault multipath package campaign",
     45: "one_fault planned_work arbitrated sanitize upgrade upgrade-release",
 }.items() for name in names.split()}

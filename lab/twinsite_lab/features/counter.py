@@ -29,13 +29,18 @@ class Counter:
         self.lab = lab
         self.name = name
 
-    def create(self, volume: str, bridge: str = "") -> None:
-        image = f"/root/{self.name}.raw"
-        disk = {"DISK_TYPE": "file", "SOURCE": f"file='{image}'>", "OFFSET": 0, "SIZE": 0}
+    def domain(self) -> ElementTree.Element:
+        """Its disk is the image /root/NAME.raw."""
+        disk = {"DISK_TYPE": "file", "SOURCE": f"file='/root/{self.name}.raw'>", "OFFSET": 0, "SIZE": 0}
         ElementTree.register_namespace("qemu", QEMU)
         domain = ElementTree.fromstring(files.domain_xml(self.name, files.SMALL_GUEST_MIB, disk))
         for source in domain.iterfind("devices/disk/source"):
             del source[:]
+        return domain
+
+    def create(self, volume: str, bridge: str = "") -> None:
+        image = f"/root/{self.name}.raw"
+        domain = self.domain()
         for devices in domain.iterfind("devices") if bridge else ():
             devices.append(ElementTree.fromstring(
                 f"<interface type='bridge'><source bridge='{bridge}'/><model type='virtio'/><rom enabled='no'/></interface>"))

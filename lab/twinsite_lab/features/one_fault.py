@@ -6,8 +6,8 @@ from collections.abc import Callable, Iterable
 
 from .. import network, power
 from .counter import Counter
+from .events import measure
 from .lab import RECOVERY, Lab, once, require, wait_for
-from .pauses import Pauses
 from .planned_work import await_finding, come_to_rest, guests_on, host_of
 
 # The commands run on rz1-a, so the faults strike rz2. Each guest has its volume and its host.
@@ -36,21 +36,7 @@ def await_writes(lab: Lab, names: Iterable[str] = GUESTS) -> None:
 
 def event(lab: Lab, title: str, action: Callable[[], None], may_restart: Iterable[str] = (),
           may_boot: Iterable[str] = ()) -> None:
-    """ACTION causes the fault, and ends it once the guests have recovered. The measurement includes the failback."""
-    counters = [Counter(lab, name) for name in GUESTS]
-    boots = {each.name: each.boots() for each in counters}
-    hosts = lab.hosts.boot_ids()
-    with Pauses(GUESTS) as pauses:
-        action()
-        come_to_rest(lab)
-        for each in counters:
-            each.verify()
-    restarts = {each.name: each.boots() - boots[each.name] for each in counters if each.boots() != boots[each.name]}
-    booted = {name for name, old, new in zip(lab.layout.nodes, hosts, lab.hosts.boot_ids()) if old != new}
-    print(f"\nRESULT {title}: pauses {', '.join(f'{name} {pause:.1f} s' for name, pause in pauses.longest.items())}; "
-          f"restarts {restarts or 0}; hosts fenced {sorted(booted - set(may_boot)) or 0}; no write lost", flush=True)
-    require(set(restarts) <= set(may_restart) and max(restarts.values(), default=1) == 1, f"restarts: {restarts}")
-    require(booted <= set(may_boot), f"fenced: {sorted(booted)}")
+    measure(lab, GUESTS, title, action, may_restart, may_boot)
     require(lab.hosts.location("target_rz2").name == STORAGE_HOST, "the LUN did not fail back")
 
 

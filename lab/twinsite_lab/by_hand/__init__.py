@@ -1,0 +1,1 @@
+"""The scenario of docs/admin/by-hand.md."""
