@@ -438,9 +438,8 @@ std::string LocalCaretaker::missing_since_contact(const Observation& seen) const
     if (has_several_peers(seen)) {
         return missing_writes(record.value_or(PeerRecord{}), seen, clock_.now());
     }
-    if (record && record->contact) {
-        return missing_writes(*record->contact,
-                              record->members.share(0, record->contact->seen, clock_.now()));
+    if (const auto contact = record ? last_contact(*record, seen, "") : std::nullopt) {
+        return missing_writes(*contact, record->members.share(0, contact->seen, clock_.now()));
     }
     // Out of sight of every peer the kernel asks the fence handler, which knows that nobody noted.
     return any_connected(seen) ? "the peer may have written more before it lost its disk: restore "

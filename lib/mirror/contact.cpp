@@ -71,10 +71,19 @@ Status take_contacts(std::string_view& text, PeerRecord& record) {
 
 std::optional<Contact> last_contact(const PeerRecord& record, const Observation& seen,
                                     std::string_view peer) {
-    if (!has_several_peers(seen)) {
-        return record.contact;
-    }
     const auto lost = lost_peers(seen);
+    if (!has_several_peers(seen)) {
+        // The metadata say so once this replica has taken over: the peer has not written since.
+        const bool superseded =
+            !lost.empty() && !lost.front().volumes.empty() &&
+            std::ranges::all_of(lost.front().volumes,
+                                [](const PeerVolume& each) { return each.disk == Disk::outdated; });
+        auto contact = record.contact;
+        if (contact && superseded) {
+            contact->peer = Role::secondary;
+        }
+        return contact;
+    }
     const auto found = record.contacts.find(peer);
     if (found == record.contacts.end()) {
         // The copy that wrote last, alone, knows that from its metadata.

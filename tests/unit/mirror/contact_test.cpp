@@ -95,6 +95,18 @@ TEST_F(UnpromotedSide, the_cluster_is_told_before_it_tries) {
     EXPECT_EQ(held(), "") << "an operator accepts it";
 }
 
+TEST_F(UnpromotedSide, that_has_taken_over_is_promoted_again_after_its_own_restart) {
+    const auto held = [&] {
+        return caretaker.held_back(drbd.now, Deadline::after(clock, Milliseconds(5000)));
+    };
+    watched({{1, 2, 4}});
+    clock.pause(Milliseconds(60'000)); // nobody records the membership while it is stopped
+    EXPECT_THAT(held(), HasSubstr("membership since the last contact is unknown"));
+    drbd.now.peers[0].volumes[0].disk = Disk::outdated;
+    EXPECT_EQ(held(), "");
+    EXPECT_EQ(may_be_promoted(), 5) << refusal();
+}
+
 TEST_F(UnpromotedSide, a_connected_peer_without_a_disk_vouches_for_nothing) {
     auto seen = testing::FakeMirror::connected();
     seen.peers[0].volumes[0].disk = Disk::diskless;
