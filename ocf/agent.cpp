@@ -75,7 +75,8 @@ void call_the_roll(const Request& request, const Outcome& outcome, const Clock& 
         return;
     }
     const auto has_time = [&] {
-        return is_running(outcome.code) && request.deadline.left(clock) > timeout;
+        return is_running(outcome.code) &&
+               request.deadline.left(clock) > std::max(timeout, request.timeout / 2);
     };
     // What fails is due again soon.
     if (has_time()) {

@@ -166,18 +166,21 @@ Outcome MirrorAgent::monitor(bool recurring, bool recorded) {
         return Outcome::of(ExitCode::not_running);
     }
     watch_link();
+    // A timeout would restart a healthy LUN. What an overloaded node omits is due again soon.
+    const Deadline chores = deadline_.within(adapters_.clock, deadline_.left(adapters_.clock) / 2);
     if (plain.state == State::unpromoted) {
-        adapters_.caretaker.finish_demotion(deadline_); // in case that action was killed
+        adapters_.caretaker.finish_demotion(chores); // in case that action was killed
     }
     if (!adapters_.caretaker.knows_options(*seen)) {
-        if (const auto options = adapters_.mirror.options(deadline_)) {
+        if (const auto options = adapters_.mirror.options(chores)) {
             adapters_.caretaker.note_options(*options);
         }
     }
     // First the look, which may find a split brain: the score has to know of it.
-    std::vector<std::string> warnings = adapters_.caretaker.look_after(*seen, plain, deadline_);
+    std::vector<std::string> warnings = adapters_.caretaker.look_after(*seen, plain, chores);
     const Assessment now = judge(*seen);
-    adapters_.caretaker.delay_failback(*seen, false, deadline_);
+    adapters_.caretaker.delay_failback(*seen, false,
+                                       now.state == State::promoted ? chores : deadline_);
     // Without a promotable replica, Pacemaker would stop the LUN's VMs instead of failing over.
     const bool held = now.score <= never && plain.score > never;
     if (recurring && !held && adapters_.caretaker.is_failing_over()) {

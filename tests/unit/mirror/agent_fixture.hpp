@@ -45,9 +45,11 @@ public:
     bool failing_over = false;
     std::function<bool()> membership_pending = [] { return false; };
     std::vector<std::string> notes;
+    std::function<void(const Deadline&)> meanwhile = [](const Deadline&) {};
 
     std::vector<std::string> look_after(const Observation& /*seen*/, const Assessment& /*now*/,
-                                        const Deadline& /*deadline*/) override {
+                                        const Deadline& deadline) override {
+        meanwhile(deadline);
         return warnings;
     }
     bool must_be_told_anew(const std::string& /*reason*/) override { return false; }

@@ -16,6 +16,14 @@ TEST_F(MirrorActions, a_start_leaves_it_unpromoted_and_scored) {
     EXPECT_EQ(agent().start().code, ExitCode::success) << "starting twice";
 }
 
+TEST_F(MirrorActions, a_monitor_whose_tools_all_hang_ends_well_before_its_timeout) {
+    drbd.now = testing::FakeMirror::connected(Role::primary);
+    caretaker.meanwhile = [&](const Deadline& deadline) { clock.pause(deadline.left(clock)); };
+    EXPECT_EQ(agent().monitor().code, ExitCode::running_promoted);
+    EXPECT_GE(score.until->left(clock), Milliseconds(5000));
+    EXPECT_LE(elapsed() + score.until->left(clock), Milliseconds(15000));
+}
+
 TEST_F(MirrorActions, a_volume_that_joins_fails_no_monitor) {
     drbd.now = testing::FakeMirror::connected(Role::primary);
     drbd.now.volumes.push_back({.volume = 1, .minor = 5, .disk = Disk::diskless});
