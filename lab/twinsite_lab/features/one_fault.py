@@ -8,7 +8,7 @@ from .. import network, power
 from .counter import Counter
 from .events import measure
 from .lab import RECOVERY, Lab, once, require, wait_for
-from .planned_work import await_finding, come_to_rest, guests_on, host_of
+from .planned_work import await_arrival, await_finding, come_to_rest, guests_on, host_of
 
 # The commands run on rz1-a, so the faults strike rz2. Each guest has its volume and its host.
 STORAGE_HOST, COMPUTE_HOST = "rz2-a", "rz2-b"
@@ -34,10 +34,19 @@ def await_writes(lab: Lab, names: Iterable[str] = GUESTS) -> None:
         Counter(lab, name).wait_for_writes(RECOVERY)
 
 
+def restore_placement(lab: Lab) -> None:
+    """A failure bans a guest from its host for ten minutes, so the next fault would miss it."""
+    lab.output("crm_resource --cleanup")
+    for name, (_, host) in GUESTS.items():
+        await_arrival(lab, name, lab.node(host))
+    come_to_rest(lab)
+
+
 def event(lab: Lab, title: str, action: Callable[[], None], may_restart: Iterable[str] = (),
           may_boot: Iterable[str] = ()) -> None:
     measure(lab, GUESTS, title, action, may_restart, may_boot)
     require(lab.hosts.location("target_rz2").name == STORAGE_HOST, "the LUN did not fail back")
+    restore_placement(lab)
 
 
 def pull_cable(lab: Lab, host: str, cable: str, meanwhile: Callable[[], None] = lambda: None) -> None:
@@ -65,7 +74,7 @@ def guests(lab: Lab) -> None:
     for each in lab.query("vm list")["vms"]:
         if each["state"] == "stopped" and each["name"] in GUESTS:
             lab.run(f"twinsite vm start {each['name']} --yes")
-    come_to_rest(lab)
+    restore_placement(lab)
     await_writes(lab)
 
 
