@@ -246,11 +246,25 @@ Steps kill_agents(const Fault& fault) {
 }
 
 /// By its events: to dstate and cstate, a copy with neither disk nor peer is "Unconfigured" (8.4).
-Steps mend_mirror(const Fault& fault, const char* state, const char* action) {
+Steps reconnect_mirror(const Fault& fault) {
     return on_target(
         fault,
-        fmt::format("drbdsetup events2 --now {0} | grep -q ' {1}' || exit 0; drbdadm {2} {0}",
-                    rest_of(fault.target), state, action));
+        fmt::format("drbdsetup events2 --now {0} | grep -q ' connection:StandAlone' || exit 0; "
+                    "drbdadm connect {0}",
+                    rest_of(fault.target)));
+}
+
+/// One volume at a time, because drbdadm gives up at the first one that fails or is attached.
+Steps attach_disks(const Fault& fault) {
+    return on_target(
+        fault,
+        fmt::format(
+            "for try in 1 2 3 4 5; do "
+            "volumes=$(drbdsetup events2 --now {0} | sed -n 's/^exists device .* "
+            "volume:\\([0-9]*\\) .* disk:Diskless.*/\\1/p'); "
+            "[ -n \"$volumes\" ] || exit 0; "
+            "for volume in $volumes; do drbdadm attach {0}/$volume; done; sleep 2; done; exit 1",
+            rest_of(fault.target)));
 }
 
 Steps move_lun(const Fault& fault, bool home) {
@@ -334,10 +348,10 @@ const std::vector<FaultKind> kinds{
     {"agents-killed", 5, 3, 10, every_node, kill_agents, nothing},
     {"disk-lost", 6, 2, 20, every_copy,
      [](const Fault& f) { return on_target(f, "drbdadm detach " + rest_of(f.target)); },
-     [](const Fault& f) { return mend_mirror(f, "disk:Diskless", "attach"); }},
+     [](const Fault& f) { return attach_disks(f); }},
     {"mirror-disconnected", 5, 1, 15, every_copy,
      [](const Fault& f) { return on_target(f, "drbdadm disconnect " + rest_of(f.target)); },
-     [](const Fault& f) { return mend_mirror(f, "connection:StandAlone", "connect"); }},
+     [](const Fault& f) { return reconnect_mirror(f); }},
     {"run-full", 5, 3, 15, every_node, [](const Fault& f) { return fill(f, "/run"); },
      [](const Fault& f) { return empty(f, "/run"); }},
     {"var-full", 4, 3, 15, every_node, [](const Fault& f) { return fill(f, "/var"); },
