@@ -54,6 +54,7 @@ Exit dispatch(const std::vector<std::string>& words) {
     operations::Environment env = system_environment(*console);
     env.topology_file = given->topology;
     env.options = given->options;
+    env.options.lock_timeout = std::chrono::seconds(given->lock_timeout_s);
     if (given->wait_s > 0) {
         env.options.wait = std::chrono::seconds(given->wait_s);
     }

@@ -3,8 +3,10 @@
 
 #include <twinsite/config/topology_file.hpp>
 #include <twinsite/deploy/connections.hpp>
+#include <twinsite/operations/catch_up.hpp>
 #include <twinsite/operations/cluster_requests.hpp>
 #include <twinsite/operations/history.hpp>
+#include <twinsite/operations/inspection.hpp>
 #include <twinsite/operations/locks.hpp>
 #include <twinsite/operations/reboot.hpp>
 
@@ -115,6 +117,20 @@ void add_internal_commands(Command& root) {
         return Exit::fine;
     };
 
+    root.command("await-nodes", "").action = [](Context& context) {
+        // The service is started again while it is needed, and then with an upgraded program.
+        context.env.options.lock_timeout = std::chrono::minutes(10);
+        operations::await_outdated_nodes(context.env, std::chrono::hours(1));
+        return Exit::fine;
+    };
+    root.command("lock-holders", "").action = [](Context& context) {
+        print_json(describe_lock_holders(context.env));
+        return Exit::fine;
+    };
+    root.command("logins", "").action = [](Context& context) -> Result<Exit> {
+        print_json(TRY(describe_logins(context.env)));
+        return Exit::fine;
+    };
     root.command("before-reboot", "").action = [](Context& context) {
         return operations::prepare_for_reboot(context.env).map([] { return Exit::fine; });
     };

@@ -181,6 +181,8 @@ void add_init_command(Command& root) {
            "Volume group or thin pool for the disks; default: the one with the most free space");
     init.options.push_back({"--thick", &request.thick,
                             "Create thick volumes instead of a thin pool in the volume group"});
+    init.options.push_back(
+        {"--no-ssh-trust", &request.no_ssh_trust, "Do not let the nodes log in to each other"});
     init.validate = [&request](const Context& context) {
         std::error_code ignored; // the operation refuses an existing file
         const bool prompts = ::isatty(STDIN_FILENO) == 1 &&

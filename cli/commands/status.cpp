@@ -46,11 +46,14 @@ void withdraw_status(const Context& context, const std::string& file, std::strin
 
 Exit show_status(const Context& context, const StatusFlags& flags,
                  const std::optional<site::Topology>& topology) {
-    const auto status = topology ? operations::read_status(context.env, *topology, flags.nodes)
-                                 : operations::read_status_without_topology(context.env);
+    auto status = topology ? operations::read_status(context.env, *topology, flags.nodes)
+                           : operations::read_status_without_topology(context.env);
     if (!status) {
         withdraw_status(context, flags.file, status.error().message);
         return report(context, status.error(), topology ? Exit::cluster : exit_for(status.error()));
+    }
+    if (!wants_page_or_metrics(context)) {
+        operations::add_resync_progress(context.env, *status);
     }
     if (context.json) {
         print_json(operations::to_json(*status), context.one_line);

@@ -40,7 +40,8 @@ std::string on_node(const std::string& node, const std::string& text) {
     return node.empty() ? text : node + ": " + text;
 }
 
-std::string findings_text(const std::vector<site::Finding>& findings, bool colour) {
+std::string findings_text(std::vector<site::Finding> findings, bool colour) {
+    std::erase_if(findings, [](const site::Finding& each) { return !each.caused_by.empty(); });
     std::vector<Row> rows;
     for (const site::Finding& finding : findings) {
         const Tone tone = finding.severity == site::Severity::error ? Tone::bad : Tone::warning;

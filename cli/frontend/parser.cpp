@@ -112,6 +112,11 @@ void add_operation_options(Command& command, Invocation& all) {
           .target = &all.wait_s,
           .help = "Wait up to this many seconds for the result to take effect",
           .range = {{1, 1 << 20}},
+          .incidental = true},
+         {.names = "--lock-timeout",
+          .target = &all.lock_timeout_s,
+          .help = "Wait up to this many seconds for other twinsite commands (default: 600)",
+          .range = {{0, 1 << 20}},
           .incidental = true}});
     if (style.restarts) {
         command.options.push_back(

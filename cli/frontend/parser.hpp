@@ -15,6 +15,7 @@ struct Invocation {
     std::string progress = "auto";
     bool json = false;
     unsigned wait_s = 0;
+    unsigned lock_timeout_s = 600;
     operations::RunOptions options;
     std::string help;  ///< what --help or --version prints
     std::string error; ///< a usage error

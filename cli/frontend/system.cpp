@@ -163,6 +163,8 @@ public:
             TWINSITE_VERSION);
     }
 
+    bool may_answer(const std::string& node) override { return connections_.may_answer(node); }
+
 private:
     deploy::Connections connections_{local_host_name(), TWINSITE_VERSION};
 };

@@ -18,6 +18,7 @@ from .by_hand import scenario as by_hand
 from .features import scenario as features
 from .layout import CACHE, COMMAND, FULL, INSTALLED, NETWORKS, NODE_MIB, SOURCE, STATE, STOCK, LabError, Layout, current, fabrics
 from .life_cycle import scenario as life_cycle
+from .long_outage import scenario as long_outage
 from .quick_start import image, scenario
 from .quick_start.hosts import Hosts
 from .quick_start.page import Page
@@ -473,6 +474,9 @@ def parser():
         command = add("by-hand", lambda a: by_hand.run(a, run_command), "configure empty hosts with pcs or crm, and inject faults")
         add_programs(command)
         by_hand.add_options(command)
+        command = add("long-outage", lambda a: long_outage.run(a, run_command), "manage the cluster without a site, then rebuild it")
+        add_programs(command)
+        long_outage.add_options(command)
     add("instances", lambda arguments: instances.require_single(current()), "fail if a guest has more than one qemu process")
     command = add("check", check, "whether a lab can come up here")
     command.add_argument("--memory-mib", type=int, default=LAB_MIB)

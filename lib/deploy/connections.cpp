@@ -79,6 +79,27 @@ Result<Answer> Connections::ask(const std::string& node, const Errand& request,
     return answer;
 }
 
+bool Connections::may_answer(const std::string& node) {
+    constexpr int ssh_error = 255;
+    const SystemClock clock;
+    std::unique_lock guard(mutex_);
+    if (const auto silent = silent_until_.find(node);
+        silent != silent_until_.end() && !silent->second.passed(clock)) {
+        return false;
+    }
+    guard.unlock();
+    auto argv = over_ssh(node, "--version");
+    argv.insert(argv.begin() + 1, {"-o", "ConnectTimeout=1"}); // ssh uses the first value
+    const auto output = process::SystemCommandRunner().run(
+        {argv, {}, {}}, Deadline::after(clock, new_connection_timeout));
+    if (output && output->exit_code != ssh_error) {
+        return true;
+    }
+    guard.lock();
+    silent_until_.insert_or_assign(node, Deadline::after(clock, longest_idle_connection));
+    return false;
+}
+
 void serve_requests(bool stream, std::string_view version) {
     process::SystemCommandRunner runner;
     SystemClock clock;

@@ -172,13 +172,15 @@ Result<std::int64_t> check_growth(const site::Volume& volume, const std::map<std
     bool all_thin = true;
     bool all_zero = true;
     std::int64_t stale = 0;
-    for (const site::Replica& at : volume.replicas) {
+    std::vector<site::Replica> surveyed = volume.replicas;
+    std::erase_if(surveyed, [&](const site::Replica& at) { return !lvm.contains(at.node); });
+    for (const site::Replica& at : surveyed) {
         const LogicalVolume* disk = lvm.at(at.node).find(at.disk);
         all_thin &= disk != nullptr && disk->starts_zeroed();
         all_zero &= disk != nullptr && (disk->starts_zeroed() || zeroed.contains(at.node));
         stale = std::max(stale, disk == nullptr ? 0 : disk->bytes - old_bytes);
     }
-    for (const site::Replica& at : volume.replicas) {
+    for (const site::Replica& at : surveyed) {
         const Lvm& node = lvm.at(at.node);
         const LogicalVolume* disk = node.find(at.disk);
         if (disk == nullptr) {

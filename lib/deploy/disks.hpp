@@ -2,6 +2,7 @@
 #pragma once
 
 #include <twinsite/base/canonical.hpp>
+#include <twinsite/deploy/lvm.hpp>
 #include <twinsite/deploy/plan.hpp>
 #include <twinsite/deploy/preflight.hpp>
 #include <twinsite/site/topology.hpp>
@@ -62,6 +63,20 @@ inline const DiskReport* find_disk(const Reports& reports, const site::Replica& 
 /// DRBD keeps a bit for every 4 KiB and every other copy, and its activity log.
 inline std::int64_t with_metadata(const site::Volume& volume) {
     return volume.size_mib + volume.size_mib * (std::ssize(volume.replicas) - 1) / 32768 + 4;
+}
+
+/// For a new volume in POOL, which is a volume group or "GROUP/THIN_POOL".
+inline std::vector<std::string> lvcreate_command(const std::string& pool, const std::string& name,
+                                                 std::int64_t mib) {
+    const std::string size = std::to_string(mib) + "m";
+    std::vector<std::string> argv{"lvcreate", "--yes",        "--wipesignatures", "y",
+                                  "--addtag", new_volume_tag, "--name",           name};
+    if (pool.find('/') == std::string::npos) {
+        argv.insert(argv.end(), {"--size", size, pool});
+    } else {
+        argv.insert(argv.end(), {"--virtualsize", size, "--thinpool", pool});
+    }
+    return argv;
 }
 
 /// A tiebreaker does, whatever its roles.

@@ -7,6 +7,7 @@
 #include <twinsite/deploy/errand.hpp>
 #include <twinsite/deploy/generations.hpp>
 #include <twinsite/deploy/session.hpp>
+#include <twinsite/deploy/trust.hpp>
 
 #include <fmt/format.h>
 #include <grp.h>
@@ -66,13 +67,19 @@ Status write(const NodeFile& file) {
 
 /// What a person does about it, for the three mistakes that everybody makes once.
 std::string advice(std::string_view said, const std::string& node) {
+    if (said.find("HOST IDENTIFICATION HAS CHANGED") != std::string_view::npos) {
+        return fmt::format("its host key has changed: if it was reinstalled, run \"ssh-keygen -R "
+                           "{0}\", then \"ssh {0}\" once and verify the fingerprint",
+                           node);
+    }
     if (said.find("Host key verification failed") != std::string_view::npos) {
         return fmt::format(
             "its host key is unknown: run \"ssh {}\" once and verify the fingerprint", node);
     }
     if (said.find("Permission denied") != std::string_view::npos) {
-        return fmt::format("ssh key authentication failed: run \"ssh-copy-id root@{}\" first",
-                           node);
+        return fmt::format(
+            "ssh key authentication failed: run \"ssh-copy-id {}root@{}\" first",
+            ::access(node_key_file, R_OK) == 0 ? fmt::format("-i {} ", node_key_file) : "", node);
     }
     const auto all = lines(said);
     return all.empty() ? "ssh failed without an error message" : printable(all.back(), 200);

@@ -74,6 +74,14 @@ Result<Lineages> parse_lineages(const std::string& text) {
     }
 }
 
+Result<Lineages> read_lineages(const std::filesystem::path& record) {
+    const auto text = read_file(record, largest_node_file);
+    if (!text && text.error().kind != ErrorKind::not_found) {
+        return fail(text.error());
+    }
+    return parse_lineages(text.value_or(""));
+}
+
 std::string lineages_text(Lineages lineages) {
     std::erase_if(lineages, [](const auto& each) { return each.second.empty(); });
     return nlohmann::json{{"version", 1}, {"files", lineages}}.dump(1) + "\n";
@@ -109,8 +117,11 @@ std::string why_not_replaceable(const HeldCopy& ours, const HeldCopy& theirs, bo
 
 /// The lineage of PATH once it has the content WANTED everywhere.
 Lineage succeed_copies(const std::string& path, const std::string& wanted, HeldCopy ours,
-                       const std::vector<HeldCopy>& others, std::vector<std::string>& conflicts) {
+                       const std::vector<HeldCopy>& others, Succession& succession) {
     const Lineage recorded = ours.lineage;
+    if (!recorded.empty() && !is_latest(recorded, wanted)) {
+        succession.edited.insert(path);
+    }
     std::vector<const HeldCopy*> differing;
     for (const HeldCopy& theirs : others) {
         const std::string& digest = theirs.state.digest;
@@ -129,7 +140,8 @@ Lineage succeed_copies(const std::string& path, const std::string& wanted, HeldC
     Lineage next = ours.lineage;
     for (const HeldCopy* theirs : differing) {
         if (const std::string why = why_not_replaceable(ours, *theirs, unanimous); !why.empty()) {
-            conflicts.push_back(fmt::format("{} on {} {}", path, theirs->node, why));
+            succession.conflicts.push_back(fmt::format("{} on {} {}", path, theirs->node, why));
+            succession.conflicting[{theirs->node, path}] = succession.conflicts.back();
         }
         merge_lineage(next, theirs->lineage);
     }
@@ -188,9 +200,8 @@ Result<Succession> plan_succession(const std::string& self, const FilesByNode& f
     }
     Succession succession;
     for (const auto& [path, file] : sources) {
-        const Lineage next =
-            succeed_copies(path, content_digest(file->content), copy_of(self, path), others[path],
-                           succession.conflicts);
+        const Lineage next = succeed_copies(path, content_digest(file->content),
+                                            copy_of(self, path), others[path], succession);
         records[self][path] = next;
         for (const HeldCopy& copy : others[path]) {
             records[copy.node][path] = next;
@@ -222,14 +233,31 @@ Status keep_earlier_version(const std::string& path, const std::filesystem::path
     return replace_file(directory / name, *content, 0600);
 }
 
+std::vector<std::string> ancestors_of(const std::string& path, const std::filesystem::path& root) {
+    const Lineage lineage =
+        read_lineages(below_root(root, generations_file)).value_or(Lineages())[path];
+    std::vector<std::string> digests;
+    std::ranges::transform(lineage, std::back_inserter(digests), &Lineage::value_type::first);
+    std::ranges::sort(digests, {}, [&](const std::string& digest) { return lineage.at(digest); });
+    return digests;
+}
+
+Status add_ancestors(const std::string& path, const std::vector<std::string>& digests,
+                     const std::filesystem::path& root) {
+    const auto record = below_root(root, generations_file);
+    Lineages lineages = TRY(read_lineages(record));
+    for (const std::string& digest : digests) {
+        if (!lineages[path].contains(digest)) {
+            make_latest(lineages[path], digest);
+        }
+    }
+    return replace_file(record, lineages_text(std::move(lineages)), 0600);
+}
+
 Status rewrite_with_generation(const std::string& path, std::string_view content,
                                const std::filesystem::path& root) {
     const auto record = below_root(root, generations_file);
-    const auto text = read_file(record, largest_node_file);
-    if (!text && text.error().kind != ErrorKind::not_found) {
-        return fail(text.error());
-    }
-    Lineages lineages = TRY(parse_lineages(text.value_or("")));
+    Lineages lineages = TRY(read_lineages(record));
     const std::string old = TRY(read_file(below_root(root, path), largest_node_file));
     make_latest(lineages[path], content_digest(old));
     make_latest(lineages[path], content_digest(content));

@@ -34,7 +34,8 @@ std::set<std::string> secrets_of(const site::Topology& topology, const site::Nod
         for (const site::Client& client : lun.target.clients) { // any member may distribute them
             files.insert(client.chap_secret_file);
         }
-        if (lun.has_replica_on(node.name) || lun.target.chap_secret_file == generated_chap_file) {
+        if (lun.has_replica_on(node.name) || topology.policy.ssh_trust ||
+            lun.target.chap_secret_file == generated_chap_file) {
             files.insert(lun.target.chap_secret_file);
         }
     }
@@ -180,7 +181,8 @@ Result<std::vector<NodeFile>> files_for(const site::Topology& topology, const si
         TRY(copy(files, sources, secret, private_mode, "a key or password"));
     }
     for (const site::Vm& vm : topology.vms) {
-        if (node.compute) {
+        // A member that manages the cluster distributes them.
+        if (node.compute || (topology.policy.ssh_trust && !node.remote)) {
             TRY(copy(files, sources, vm.config, private_mode, "the domain XML of " + vm.name));
             const std::string seed = site::seed_image_path(vm.name);
             if (std::error_code ignored;

@@ -127,15 +127,7 @@ Step make_metadata(const Lun& lun, const std::string& node, const std::set<std::
 /// VOLUME's size for guests, and room for DRBD's metadata behind them.
 Step make_volume(const Topology& topology, const std::string& node, const std::string& name,
                  const site::Volume& volume) {
-    const std::string& pool = topology.node(node)->pool;
-    const std::string size = fmt::format("{}m", with_metadata(volume));
-    std::vector<std::string> argv{"lvcreate", "--yes",        "--wipesignatures", "y",
-                                  "--addtag", new_volume_tag, "--name",           name};
-    if (pool.find('/') == std::string::npos) {
-        argv.insert(argv.end(), {"--size", size, pool});
-    } else {
-        argv.insert(argv.end(), {"--virtualsize", size, "--thinpool", pool});
-    }
+    auto argv = lvcreate_command(topology.node(node)->pool, name, with_metadata(volume));
     return {node,
             fmt::format("create logical volume {1} of {0} MiB", volume.size_mib, name),
             {.argv = std::move(argv), .input = {}, .timeout = service_timeout}};
@@ -295,10 +287,14 @@ Status check_third_copies(const Topology& topology, const Reports& reports) {
 }
 
 Result<std::vector<Step>> growth_steps(const Topology& topology, const Reports& reports,
-                                       const Lun& lun, const site::Volume& volume) {
+                                       const Lun& lun, const site::Volume& volume,
+                                       const std::set<std::string>& left_out) {
     const std::int64_t wanted = with_metadata(volume);
     std::vector<Step> steps;
     for (const site::Replica& replica : volume.replicas) {
+        if (left_out.contains(replica.node)) {
+            continue;
+        }
         const DiskReport* disk = find_disk(reports.at(replica.node), replica.disk);
         if (disk != nullptr && disk->error.empty() && disk->size_mib >= wanted) {
             continue;
@@ -317,6 +313,10 @@ Result<std::vector<Step>> growth_steps(const Topology& topology, const Reports& 
     }
     steps.push_back(drbd_step(volume.replicas.front().node, "resize the mirror",
                               {"resize", fmt::format("{}/{}", lun.name, lun.drbd_volume(volume))}));
+    if (!left_out.empty()) {
+        auto& argv = steps.back().program.argv;
+        argv.insert(argv.begin() + 1, {"--", "--assume-peer-has-space"}); // for drbdsetup
+    }
     return steps;
 }
 

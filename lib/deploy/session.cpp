@@ -5,6 +5,7 @@
 #include <twinsite/base/file.hpp>
 #include <twinsite/base/text.hpp>
 #include <twinsite/deploy/session.hpp>
+#include <twinsite/deploy/trust.hpp>
 
 #include <fcntl.h>
 #include <fmt/format.h>
@@ -37,6 +38,23 @@ Result<FileDescriptor> try_shared_session_lock(const std::string& path) {
     }
     return errno == EWOULDBLOCK ? fail(ErrorKind::conflict, path + " is locked by another process")
                                 : fail(error_from_errno(errno, path));
+}
+
+/// None without a key of the node's own. Naming one makes ssh skip its defaults, so they come
+/// first.
+std::vector<std::string> identity_files() {
+    std::vector<std::string> files;
+    if (::access(node_key_file, R_OK) != 0) {
+        return files;
+    }
+    for (const char* type : {"rsa", "ecdsa", "ecdsa_sk", "ed25519", "ed25519_sk"}) {
+        if (std::string file = fmt::format("/root/.ssh/id_{}", type);
+            ::access(file.c_str(), R_OK) == 0) {
+            files.push_back(std::move(file));
+        }
+    }
+    files.emplace_back(node_key_file);
+    return files;
 }
 
 class Server {
@@ -163,6 +181,9 @@ void serve(std::string_view version, const Handler& other_requests) {
 std::vector<std::string> ssh_to(const std::string& host, const std::vector<std::string>& options) {
     std::vector<std::string> argv{
         "ssh", "-o", "BatchMode=yes", "-o", "ConnectTimeout=10", "-o", "ServerAliveInterval=5"};
+    for (const std::string& file : identity_files()) {
+        argv.insert(argv.end(), {"-i", file});
+    }
     argv.insert(argv.end(), options.begin(), options.end());
     argv.insert(argv.end(), {"--", host});
     return argv;

@@ -201,6 +201,9 @@ std::vector<Step> joining_steps(const Lun& lun, std::vector<RunningCopy> copies)
                              drbdadm::command({"adjust", lun.name})));
         steps.back().files = {std::move(copy.file)};
     }
+    if (copies.size() < 2) {
+        return steps;
+    }
     steps.push_back(step(copies.back().node, "wait for the other copy of " + lun.name,
                          drbdadm::command({"wait-connect", lun.name})));
     // On 8.4 a copy takes its peer's resync rates, which are the defaults until that has its disk.

@@ -62,7 +62,8 @@ add_test(NAME cluster.one_fault COMMAND ${PROJECT_SOURCE_DIR}/lab/lab features -
 foreach(tool pcs crm)
   add_test(NAME cluster.by_hand_${tool} COMMAND ${PROJECT_SOURCE_DIR}/lab/lab by-hand ${tool} --build ${PROJECT_BINARY_DIR})
 endforeach()
-set_tests_properties(cluster.planned_work cluster.one_fault cluster.by_hand_pcs cluster.by_hand_crm
+add_test(NAME cluster.long_outage COMMAND ${PROJECT_SOURCE_DIR}/lab/lab long-outage --build ${PROJECT_BINARY_DIR})
+set_tests_properties(cluster.long_outage cluster.planned_work cluster.one_fault cluster.by_hand_pcs cluster.by_hand_crm
                      PROPERTIES LABELS scenarios TIMEOUT 9000 RUN_SERIAL TRUE)
 foreach(pool thick thin)
   add_test(NAME cluster.storage_${pool} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/storage/run ${pool})

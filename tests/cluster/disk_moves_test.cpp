@@ -196,7 +196,7 @@ EventResult vm_changes_site(Stage& stage) {
     Script script(stage);
     script.run("rz2-a",
                "(umask 077; flock /etc/twinsite/topology.json.lock sleep 8) >/dev/null 2>&1 &");
-    must_be_refused(script, "move disk cyan --to red", "on rz2-a");
+    must_be_refused(script, "move disk cyan --to red --lock-timeout 0", "on rz2-a");
     script.run("rz2-a", "flock /etc/twinsite/topology.json.lock true");
     type(script, "twinsite move disk cyan --to red --yes --wait 120");
     script.await(seconds(60), "cyan writes in rz1", [&] {

@@ -50,7 +50,7 @@ MINUTES = {name: minutes for minutes, names in {
     20: "load remote power xen vmware",
     25: "by_hand_pcs by_hand_crm life_cycle isolation deploy disk_moves fuzz",
     30: "safety second_fault multipath package campaign",
-    45: "one_fault planned_work arbitrated sanitize upgrade upgrade-release",
+    45: "long_outage one_fault planned_work arbitrated sanitize upgrade upgrade-release",
 }.items() for name in names.split()}
 UNKNOWN_MINUTES = 30
 

@@ -1,6 +1,6 @@
 // The JSON documents of twinsite and of the task runner, as far as the console reads them.
 
-interface Finding { code: string; severity: string; where: string; problem: string; remedy: string }
+interface Finding { code: string; severity: string; where: string; problem: string; remedy: string; caused_by?: string }
 
 interface Host {
     name: string; id: number; site: string; state: string; roles: string[]; pdus: string[];

@@ -9,7 +9,8 @@ const kindOf = ({ severity, code }) => `${severity} ${code}`;
  * Findings with their remedies. Those of one kind are collapsed, so that many symptoms do not hide their cause.
  * @param {{findings?: Finding[]}} props
  */
-export function Findings({ findings = [] }) {
+export function Findings({ findings: all = [] }) {
+    const findings = all.filter(finding => !all.some(cause => cause.code === finding.caused_by));
     return [...new Set(findings.map(kindOf))].map(kind => {
         const group = findings.filter(finding => kindOf(finding) === kind);
         return (

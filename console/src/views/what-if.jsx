@@ -21,6 +21,12 @@ function affectedBy({ luns, vms }) {
     ].filter(each => each.fate !== "stays").map(each => ({ ...each, look: fateLook(each.fate) })).sort(byUrgency);
 }
 
+/** @param {Status} status */
+function isDegraded({ nodes, luns }) {
+    return nodes.some(node => node.state !== "online") ||
+        luns.some(lun => lun.copies.some(copy => !copy.running || copy.state !== "up to date"));
+}
+
 /** @param {{prediction: Prediction, live: boolean}} props */
 function Summary({ prediction, live }) {
     const effects = Object.entries(VERBS).flatMap(([fate, verb]) => {
@@ -60,11 +66,14 @@ export function WhatIf({ status }) {
     const failures = [useLocation().options.fail ?? []].flat().filter(Boolean);
     const [stage, setStage] = useState("before");
     // Pacemaker's scheduler sees only one side of a partition, and assumes that fencing succeeds.
-    const live = admin && failures.every(failure => failure.startsWith("node:"));
+    // The model behind the other predictions assumes a healthy cluster.
+    const degraded = isDegraded(status);
+    const live = admin && failures.every(failure => failure.startsWith("node:") || (degraded && !failure.startsWith("pdu:")));
+    const withheld = degraded && !live && failures.length > 0;
     const args = ["whatif", ...failures.map(failure => `--fail=${failure}`), ...(live ? ["--live"] : [])];
     const placement = JSON.stringify([status.nodes, status.vms, status.luns.map(lun => lun.copies)]);
-    const answer = useQuery(failures.length > 0 ? args : null, placement);
-    const result = answer.error ? undefined : /** @type {Prediction | undefined} */ (answer.data);
+    const answer = useQuery(failures.length > 0 && !withheld ? args : null, placement);
+    const result = answer.error || withheld ? undefined : /** @type {Prediction | undefined} */ (answer.data);
     const prediction = result && { ...result, ...(stage === "after" && result.after_go_live) };
     const actions = (
         <>
@@ -79,7 +88,11 @@ export function WhatIf({ status }) {
             <Card title="Failure simulation" actions={actions}>
                 {prediction && <Summary prediction={prediction} live={live} />}
                 {answer.error && <Alert tone="bad" title="The simulation failed">{answer.error}</Alert>}
-                {!prediction && !answer.error &&
+                {withheld &&
+                    <Alert tone="warning" title="No prediction">
+                        A host or a replica is unavailable. From that state, only an administrator can simulate, and no PDU failure.
+                    </Alert>}
+                {!prediction && !answer.error && !withheld &&
                     <Alert tone="info" title={answer.loading ? "Simulating…" : "Select sites, hosts, PDUs or the link"}>
                         The map then shows what would restart, move or stop if they failed. The cluster is not changed.
                     </Alert>}

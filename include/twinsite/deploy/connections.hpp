@@ -22,6 +22,8 @@ public:
     /// Like send(), which it uses until NODE has answered, after a failure, and for earlier
     /// releases. A request is never sent twice.
     Result<Answer> ask(const std::string& node, const Errand& request, Milliseconds timeout);
+    /// Whether ssh gets a connection within a second. A failure is remembered for a minute.
+    bool may_answer(const std::string& node);
 
 private:
     /// A connection that has just responded, or null.
@@ -33,6 +35,7 @@ private:
     /// Of the nodes whose last request succeeded. Null: not opened yet, or in use.
     std::map<std::string, std::unique_ptr<process::Dialogue>> idle_;
     std::set<std::string> unsupported_;
+    std::map<std::string, Deadline> silent_until_;
 };
 
 /// The other end, on standard input and output: of send(), or with STREAM of Connections.

@@ -32,9 +32,10 @@ std::vector<Step> mirror_steps(const site::Topology& topology, const Reports& re
                                const std::set<std::string>& named);
 
 /// Both disks of a volume of LUN have the size that it states; then the mirror takes it. Errors:
-/// conflict for a disk that is too small and in no pool.
+/// conflict for a disk that is too small and in no pool. The nodes in LEFT_OUT grow theirs later.
 Result<std::vector<Step>> growth_steps(const site::Topology& topology, const Reports& reports,
-                                       const site::Lun& lun, const site::Volume& volume);
+                                       const site::Lun& lun, const site::Volume& volume,
+                                       const std::set<std::string>& left_out = {});
 
 /// Ends the cluster that came with the packages. Before corosync.conf is written: by the old one,
 /// a run that was interrupted knows that this is still to be done.

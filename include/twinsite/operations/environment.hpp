@@ -13,6 +13,7 @@
 #include <functional>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -53,6 +54,8 @@ public:
     virtual Result<deploy::Answer> ask_one(const std::string& node, const deploy::Errand& request,
                                            Milliseconds timeout) = 0;
     virtual Result<deploy::Session> open_session(const std::string& node) = 0;
+    /// False if NODE accepts no connection within a second. For nodes that are known to be down.
+    virtual bool may_answer(const std::string& /*node*/) { return true; }
 
     /// Asks all nodes in parallel.
     Answers ask_each(const std::map<std::string, deploy::Errand>& requests, Milliseconds timeout);
@@ -68,6 +71,7 @@ struct RunOptions {
     bool dry_run = false;
     bool allow_restarts = false;
     std::optional<Milliseconds> wait{}; ///< until the result is in effect
+    Milliseconds lock_timeout{0};       ///< for other operations to finish
 };
 
 /// What an unfinished run of the same request has saved. The runner loads and removes it.
@@ -101,6 +105,11 @@ struct Environment {
     bool findings_remain = false;
     /// Set by a failing step that is certain to have changed nothing.
     bool step_had_no_effect = false;
+    // The runner resets these for each operation.
+    std::set<std::string> absent{};  ///< see absent_nodes()
+    std::set<std::string> awaited{}; ///< nodes that the operation needs even if they are down
+    bool absence_reported = false;
+    std::vector<std::string> locked_objects{};
 
     /// A fixed local path, such as /etc/corosync/corosync.conf, below ROOT.
     [[nodiscard]] std::filesystem::path path(const std::filesystem::path& absolute) const {

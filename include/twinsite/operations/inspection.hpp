@@ -30,6 +30,9 @@ Result<StatusReport> read_status(Environment& env, const site::Topology& topolog
                                  bool all_nodes = false);
 Json to_json(const StatusReport& report);
 
+/// Adds the progress of running resyncs, which takes a second if there are any.
+void add_resync_progress(Environment& env, StatusReport& report);
+
 struct CheckRequest {
     bool live = false;
     std::string vm_config_dir{}; ///< copies of the domain XMLs, for a host that is not a node
@@ -43,6 +46,11 @@ struct CheckReport {
 };
 Result<CheckReport> check_topology(Environment& env, const CheckRequest& request);
 Json to_json(const CheckReport& report);
+
+/// The nodes that this one cannot log in to.
+Result<Json> describe_logins(Environment& env);
+/// Asks every member for that.
+std::vector<site::Finding> check_logins(Environment& env, const site::Topology& topology);
 
 /// RATES: with last week's load, from all nodes.
 Result<std::vector<site::ListedVm>> read_inventory(Environment& env, bool rates);

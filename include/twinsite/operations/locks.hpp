@@ -13,7 +13,20 @@ using HeldLocks = std::vector<FileDescriptor>;
 Result<HeldLocks> acquire_locks(Environment& env, const Locks& locks,
                                 const std::vector<std::string>& other_nodes);
 
-/// The same for a topology file on a host outside its cluster.
+/// The same, but waits up to TIMEOUT for other operations, and names them.
+Result<HeldLocks> await_locks(Environment& env, const Locks& locks,
+                              const std::vector<std::string>& other_nodes, Milliseconds timeout);
+/// Whether an operation on any node of TOPOLOGY holds OBJECT. Takes nothing.
+bool is_locked_anywhere(Environment& env, const site::Topology& topology,
+                        const std::string& object);
+/// Error conflict: an image is being imported into the volume NAME.
+Status check_not_importing(Environment& env, const site::Topology& topology,
+                           const std::string& name);
+/// Tells waiting operations that COMMAND holds LOCKS, for as long as the object ID is locked.
+void publish_lock_holder(const Environment& env, const std::string& id, const std::string& command,
+                         const Locks& locks);
+Json describe_lock_holders(const Environment& env);
+/// The same as acquire_locks(), for a topology file on a host outside its cluster.
 Result<HeldLocks> lock_topology_file(Environment& env, Locks::Mode mode);
 
 /// This node's answer to acquire_locks() of OWNER on another node: "", "busy" or "busy OBJECT".

@@ -3,6 +3,7 @@
 
 #include <twinsite/deploy/generations.hpp>
 #include <twinsite/deploy/plan.hpp>
+#include <twinsite/operations/absence.hpp>
 #include <twinsite/operations/plan.hpp>
 
 namespace twinsite::operations {
@@ -26,12 +27,24 @@ public:
     /// All compare the files. `files` adds the certificates, `storage` the disks and mirrors, and
     /// `everything` both, the inventory, and the connections to the other nodes.
     enum class Scope { files, storage, everything };
-    /// Probes all nodes in parallel.
+    /// Probes all nodes in parallel, except absent ones. The reports omit the replicas that are
+    /// left out.
     void look(Scope scope);
+    /// From now on only NODES and this host count, with all of their replicas.
+    void limit_to(site::NodeNames nodes);
+    /// The members of LUN's mirror that are absent, or have yet to catch up with it.
+    [[nodiscard]] site::NodeNames left_out(const site::Lun& lun) const;
+    /// Records what those nodes will miss of the files that differ, and of the LUNs in CHANGED.
+    Status record_absence(const std::set<std::string>& changed = {});
+    /// Leaves the files that a node has changed itself as they are. Returns a sentence for each,
+    /// by node and path.
+    Result<std::map<std::pair<std::string, std::string>, std::string>> keep_conflicting_files();
     [[nodiscard]] const deploy::Reports& reports() const { return reports_; }
     /// The nodes without a report, and why.
     [[nodiscard]] const std::map<std::string, std::string>& silent() const { return silent_; }
     [[nodiscard]] Status all_reachable() const;
+    /// The nodes of the topology that were not probed, because they are down.
+    [[nodiscard]] const site::NodeNames& absent() const { return absent_; }
     [[nodiscard]] bool cluster_runs() const;
     [[nodiscard]] bool differs(const std::string& node, const std::string& path) const;
     [[nodiscard]] const deploy::NodeFile* file(const std::string& node,
@@ -53,12 +66,17 @@ public:
 private:
     [[nodiscard]] Status check_new_secrets() const;
     [[nodiscard]] Status check_keys() const;
+    void leave_out_outdated_replicas();
 
     Environment& env_;
     const site::Topology& topology_;
     deploy::FilesByNode files_;
     deploy::Reports reports_;
     std::map<std::string, std::string> silent_;
+    site::NodeNames absent_;
+    std::optional<site::NodeNames> only_;
+    std::map<std::string, site::NodeNames> outdated_replicas_; ///< by LUN
+    std::set<std::string> edited_;      ///< the paths of the files that have a new generation
     std::set<std::string> new_secrets_; ///< the paths of those that were generated
 };
 
@@ -67,7 +85,7 @@ std::vector<std::string> command_lines(const std::vector<deploy::Step>& steps);
 /// Adds one step to PLAN for each of COMMANDS.
 void add_commands(Plan& plan, Environment& env, const std::vector<deploy::Step>& commands,
                   Effect effect = Effect::change);
-/// Runs REQUEST on all NODES in parallel. It is an error if any of them is unreachable.
+/// Runs REQUEST on NODES in parallel, except absent ones. It is an error if another is unreachable.
 Result<std::map<std::string, deploy::Answer>>
 ask_all(Environment& env, const std::vector<site::Node>& nodes, const deploy::Errand& request);
 

@@ -10,6 +10,7 @@ namespace twinsite::operations {
 struct InitRequest : deploy::InitRequest {
     std::string witness{}; ///< a host for etcd
     bool thick = false;    ///< use the volume groups without thin pools
+    bool no_ssh_trust = false;
 
     [[nodiscard]] static bool resumable() { return false; }
 };

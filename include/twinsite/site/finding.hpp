@@ -14,9 +14,10 @@ std::string_view to_string(Severity severity);
 struct Finding {
     std::string code; ///< stable, see finding_kinds.hpp
     Severity severity = Severity::error;
-    std::string where;   ///< JSON path, or the object in the cluster
-    std::string problem; ///< one sentence
-    std::string remedy;  ///< one sentence
+    std::string where;       ///< JSON path, or the object in the cluster
+    std::string problem;     ///< one sentence
+    std::string remedy;      ///< one sentence
+    std::string caused_by{}; ///< the code of another finding that includes this one
 };
 
 /// Outages first, then other errors, warnings and notices; otherwise the order they were found in.

@@ -70,6 +70,8 @@ struct LunEntry {
     std::vector<std::string> presented_on{}; ///< nodes whose fixed portals are known to be open
     std::vector<PathEntry> paths{};          ///< by host; only with fixed portals
     std::optional<std::int64_t> datastore_percent{}; ///< how full its file system is
+    std::optional<std::int64_t> resync_percent{};
+    std::optional<std::int64_t> resync_seconds_left{}; ///< at the current rate
 };
 
 struct VmEntry {

@@ -32,6 +32,7 @@ struct FailedAction {
     std::string reason;    ///< the agent's exit reason, or else the meaning of its exit code
     bool degraded = false; ///< the resource stayed active
     bool current = false;  ///< no later result on that node supersedes it
+    std::int64_t time = 0; ///< in seconds since 1970; 0: unknown
 };
 
 /// One resource that can run: a primitive, or a clone with all its instances.

@@ -270,6 +270,7 @@ struct Policy {
     std::int64_t thin_commit_percent = 0;
     /// A node with outlets and a BMC is fenced through the outlets first.
     bool pdu_before_bmc = false;
+    bool ssh_trust = false;
     bool operator==(const Policy&) const = default;
 };
 

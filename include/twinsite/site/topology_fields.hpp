@@ -668,6 +668,9 @@ void describe(auto& file, Policy& policy) {
     file.value("pdu_before_bmc", policy.pdu_before_bmc,
                {.help = "Fence a node through its outlets first, and through its BMC only if that "
                         "fails. A BMC that has lost power with its host then causes no delay"});
+    file.value("ssh_trust", policy.ssh_trust,
+               {.help = "Let root on every member log in to all nodes, with keys that twinsite "
+                        "manages, so that any member can manage the cluster"});
     file.value("cpu_overcommit", policy.cpu_overcommit,
                {.low = 1,
                 .high = 100,

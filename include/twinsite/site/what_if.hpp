@@ -31,6 +31,7 @@ struct Failure {
     std::set<std::string, std::less<>> confirmed_nodes = {};
     /// Storage networks of the LUNs with fixed portals, as indices into Target::portals.
     std::set<std::size_t> fabrics = {};
+    bool witness_vote = true; ///< false: a configured quorum device does not vote
 };
 
 /// From "node:N", "power:N", "pdu:P", "site:S", "storage:N", "fabric:1", "link". Error

@@ -3,7 +3,7 @@
 import json
 from pathlib import Path
 
-from .. import programs, remote, root, witness
+from .. import power, programs, remote, root, witness
 from ..layout import SOURCE
 from ..quick_start.hosts import Hosts
 from .lab import documented
@@ -72,5 +72,5 @@ def deploy(hosts: Hosts) -> None:
 def update_programs(hosts: Hosts, build: Path) -> None:
     """Of the daemons, only twinsited is restarted."""
     programs.install(build, None)
-    for node in hosts.layout.nodes.values():
+    for node in filter(power.is_fed, hosts.layout.nodes.values()):
         remote.call(node, "sh -es", root.machine_suite(), input=UPDATE, timeout=300)

@@ -1,8 +1,10 @@
 #include "lib/operations/core/records.hpp"
 
 #include <twinsite/base/file.hpp>
+#include <twinsite/base/json_input.hpp>
 #include <twinsite/base/text.hpp>
 #include <twinsite/deploy/node_files.hpp>
+#include <twinsite/operations/absence.hpp>
 #include <twinsite/operations/locks.hpp>
 
 #include <fcntl.h>
@@ -11,6 +13,7 @@
 #include <sys/stat.h>
 
 #include <cerrno>
+#include <nlohmann/json.hpp>
 
 namespace twinsite::operations {
 
@@ -61,6 +64,13 @@ Result<HeldLocks> take_cluster_lock(Environment& env, const std::filesystem::pat
 
 std::filesystem::path object_lock_file(const Environment& env, const std::string& object) {
     return env.path("/run/twinsite/locks") / stable_file_name(object);
+}
+
+bool is_file_locked(const std::filesystem::path& path) {
+    const FileDescriptor file = open_lock_file(path, O_RDONLY);
+    struct flock whole {};
+    whole.l_type = F_RDLCK;
+    return file.valid() && ::fcntl(file.get(), F_OFD_GETLK, &whole) == 0 && whole.l_type != F_UNLCK;
 }
 
 Result<FileDescriptor> take_object_lock(const Environment& env, const std::string& object,
@@ -140,16 +150,56 @@ Result<HeldLocks> acquire_locks(Environment& env, const Locks& locks,
     return held;
 }
 
+bool is_locked_anywhere(Environment& env, const site::Topology& topology,
+                        const std::string& object) {
+    return is_object_locked(env, object) ||
+           (topology.node(env.node) != nullptr &&
+            !check_remote_locks(env, {Locks::Mode::none, {object}},
+                                present_nodes(env, other_node_names(env, topology)),
+                                deploy::random_hex(32)));
+}
+
+Status check_not_importing(Environment& env, const site::Topology& topology,
+                           const std::string& name) {
+    const std::string object = "import:" + name;
+    return std::ranges::count(env.locked_objects, object) == 0 &&
+                   is_locked_anywhere(env, topology, object)
+               ? fail(ErrorKind::conflict, "an image is being imported into " + name)
+               : Status();
+}
+
+void publish_lock_holder(const Environment& env, const std::string& id, const std::string& command,
+                         const Locks& locks) {
+    const Json holder{{"command", command},
+                      {"user", env.user},
+                      {"since", env.unix_time_ms() / 1000},
+                      {"exclusive", locks.cluster == Locks::Mode::exclusive},
+                      {"shared", locks.cluster == Locks::Mode::shared},
+                      {"objects", locks.objects}};
+    static_cast<void>(write_note(object_lock_file(env, id),
+                                 holder.dump(-1, ' ', false, Json::error_handler_t::replace)));
+}
+
+Json describe_lock_holders(const Environment& env) {
+    Json document{{"version", 1}, {"holders", Json::array()}};
+    std::error_code absent;
+    for (const auto& entry :
+         std::filesystem::directory_iterator(object_lock_file(env, "").parent_path(), absent)) {
+        Json holder = try_parse_json<Json>(read_file(entry.path()).value_or(""));
+        if (holder.is_object() && is_file_locked(entry.path())) {
+            document["holders"].push_back(std::move(holder));
+        }
+    }
+    return document;
+}
+
 Result<HeldLocks> lock_topology_file(Environment& env, Locks::Mode mode) {
     return take_cluster_lock(env, env.topology_file + ".lock", mode,
                              mode == Locks::Mode::exclusive);
 }
 
 bool is_object_locked(const Environment& env, const std::string& object) {
-    const FileDescriptor file = open_lock_file(object_lock_file(env, object), O_RDONLY);
-    struct flock whole {};
-    whole.l_type = F_RDLCK;
-    return file.valid() && ::fcntl(file.get(), F_OFD_GETLK, &whole) == 0 && whole.l_type != F_UNLCK;
+    return is_file_locked(object_lock_file(env, object));
 }
 
 void remove_object_lock(const Environment& env, const std::string& object) {

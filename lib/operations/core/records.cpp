@@ -1,8 +1,11 @@
 #include "lib/operations/core/records.hpp"
 
+#include "lib/operations/core/takeover.hpp"
+
 #include <twinsite/base/file.hpp>
 #include <twinsite/base/format_version.hpp>
 #include <twinsite/base/json_input.hpp>
+#include <twinsite/operations/absence.hpp>
 #include <twinsite/operations/locks.hpp>
 
 #include <fmt/format.h>
@@ -14,10 +17,8 @@ namespace twinsite::operations {
 
 namespace {
 
-constexpr const char* records_directory = "/var/lib/twinsite/operations";
-
 std::filesystem::path operation_record_file(const Environment& env, const std::string& request) {
-    return env.path(records_directory) / (stable_file_name(request) + ".json");
+    return env.path(operation_records_directory) / (stable_file_name(request) + ".json");
 }
 
 Json unfinished_to_json(const UnfinishedOperation& operation) {
@@ -36,7 +37,7 @@ Result<OperationRecord> read_record_file(const std::filesystem::path& file) {
     try {
         const Json json = parse_json<Json>(text);
         TRY(check_json_version(json, file.string()));
-        return OperationRecord{unfinished_from_json(json), json.at("updated"), json.at("values")};
+        return record_from_json(json);
     } catch (const Json::exception&) {
         return fail(ErrorKind::protocol, file.string() + " is damaged; remove it");
     }
@@ -84,10 +85,19 @@ Result<std::optional<OperationRecord>> read_operation_record(const Environment& 
     return std::nullopt;
 }
 
-Status write_operation_record(const Environment& env, const OperationRecord& record) {
+Json record_to_json(const OperationRecord& record) {
     Json json{{"version", 1}, {"updated", record.updated}, {"values", record.values}};
     json.update(unfinished_to_json(record.operation));
-    TRY(make_state_folder(env.path(records_directory)));
+    return json;
+}
+
+OperationRecord record_from_json(const Json& json) {
+    return {unfinished_from_json(json), json.at("updated"), json.at("values")};
+}
+
+Status write_operation_record(const Environment& env, const OperationRecord& record) {
+    const Json json = record_to_json(record);
+    TRY(make_state_folder(env.path(operation_records_directory)));
     return replace_file(operation_record_file(env, record.operation.request),
                         json.dump(2, ' ', false, Json::error_handler_t::replace), 0600);
 }
@@ -106,7 +116,7 @@ std::map<std::string, Result<Json>> query_nodes(Environment& env,
         requests[node].run = {.argv = words, .input = {}, .timeout = timeout};
     }
     std::map<std::string, Result<Json>> documents;
-    for (const auto& [node, answer] : env.remote.ask_each(requests, timeout)) {
+    for (const auto& [node, answer] : ask_each_briefly(env, requests, timeout)) {
         documents.emplace(node, parse_node_answer(answer));
     }
     return documents;
@@ -127,7 +137,7 @@ Result<std::vector<UnfinishedOperation>> unfinished_operations(const Environment
     std::string command = TRY(unfinished_topology_command(env));
     std::error_code error;
     for (const auto& entry :
-         std::filesystem::directory_iterator(env.path(records_directory), error)) {
+         std::filesystem::directory_iterator(env.path(operation_records_directory), error)) {
         if (entry.path().extension() != ".json") {
             continue;
         }
@@ -145,7 +155,7 @@ Result<std::vector<UnfinishedOperation>> unfinished_operations(const Environment
         }
     }
     if (error && error != std::errc::no_such_file_or_directory) {
-        return fail(error_from_errno(error.value(), records_directory));
+        return fail(error_from_errno(error.value(), operation_records_directory));
     }
     if (!command.empty()) { // left by a release without records
         auto words = split(command);
@@ -208,6 +218,15 @@ Result<Plan> plan(Environment& env, const DismissRequest& /*request*/) {
                             return Status();
                         }});
         }
+    }
+    for (const UnfinishedOperation& operation : orphaned_operations(env)) {
+        result.add({.node = env.node,
+                    .name = fmt::format("dismiss {} of {}", request_object(operation.request),
+                                        operation.node),
+                    .run = [&env, operation] {
+                        forget_orphaned_operation(env, operation.request);
+                        return Status();
+                    }});
     }
     result.summary = fmt::format("No interrupted operation is recorded on {}.", env.node);
     return result;

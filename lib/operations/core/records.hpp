@@ -10,6 +10,8 @@ namespace twinsite::operations {
 /// month's maintenance does not skip the nodes that a forgotten run has completed.
 inline constexpr const char* completed_prefix = "done:";
 
+inline constexpr const char* operation_records_directory = "/var/lib/twinsite/operations";
+
 struct OperationRecord {
     UnfinishedOperation operation;
     std::int64_t updated = 0;
@@ -26,6 +28,9 @@ inline std::string request_object(const std::string& request) {
 
 Result<std::optional<OperationRecord>> read_operation_record(const Environment& env,
                                                              const std::string& request);
+Json record_to_json(const OperationRecord& record);
+/// Throws Json::exception.
+OperationRecord record_from_json(const Json& json);
 Status write_operation_record(const Environment& env, const OperationRecord& record);
 void remove_operation_record(const Environment& env, const std::string& request);
 

@@ -16,6 +16,9 @@ Json to_json(const std::vector<site::Finding>& findings) {
                         {"where", finding.where},
                         {"problem", finding.problem},
                         {"remedy", finding.remedy}});
+        if (!finding.caused_by.empty()) {
+            list.back()["caused_by"] = finding.caused_by;
+        }
     }
     return list;
 }

@@ -1,7 +1,9 @@
 #include "lib/operations/core/records.hpp"
+#include "lib/operations/core/takeover.hpp"
 
 #include <twinsite/config/topology_file.hpp>
 #include <twinsite/deploy/node_files.hpp>
+#include <twinsite/operations/absence.hpp>
 #include <twinsite/operations/json.hpp>
 #include <twinsite/operations/locks.hpp>
 
@@ -52,7 +54,9 @@ public:
 
     Outcome run() {
         env_.checkpoint = {.command = operation_.request + " --yes"};
-        env_.findings_remain = false;
+        env_.findings_remain = env_.absence_reported = false;
+        env_.absent = env_.awaited = {};
+        env_.locked_objects.clear();
         if (const Status done = plan_and_execute(); !done) {
             outcome_.error = done.error();
         }
@@ -80,7 +84,13 @@ private:
     OperationRecord record_;
     std::string id_ = deploy::random_hex(16);
     Outcome outcome_;
+    Locks locks_;
+    std::vector<std::string> other_nodes_;
+    RecordCopies copies_{env_};
+    std::set<std::string> long_steps_done_;
+    bool outdated_plan_ = false;
     HeldLocks held_;
+    HeldLocks step_locks_;
     HeldLocks markers_;      ///< show that this run is alive
     bool recording_ = false; ///< false in a preview, and outside the cluster
     bool executing_ = false;
@@ -90,7 +100,20 @@ private:
         if (confirmed_) {
             TRY(lock());
         }
+        TRY(take_over_operation(env_, operation_.request, recording_));
         TRY(load_checkpoint());
+        TRY(follow_plan());
+        while (std::exchange(outdated_plan_, false)) {
+            env_.reporter.note("The topology has changed meanwhile, so the rest is planned again.");
+            std::erase_if(outcome_.steps,
+                          [](const StepOutcome& each) { return each.state == StepState::planned; });
+            env_.checkpoint.resumed = true;
+            TRY(follow_plan());
+        }
+        return {};
+    }
+
+    Status follow_plan() {
         Plan plan = TRY(operation_.plan(env_));
         const std::vector<std::size_t> places = drop_completed(plan);
         if (plan.refusal || env_.options.dry_run || (!confirmed_ && plan.changes_anything())) {
@@ -106,12 +129,43 @@ private:
         env_.checkpoint.persist = [this] { return save_record(); };
         journal("running");
         for (std::size_t i = 0; i < places.size() && (confirmed_ || env_.options.wait); ++i) {
-            TRY(execute(plan.steps[i], outcome_.steps[places[i]].state));
+            const Step& step = plan.steps[i];
+            StepState& state = outcome_.steps[places[i]].state;
+            TRY(step.only_locks.empty() || !recording_ ? execute(step, state)
+                                                       : execute_unlocked(step, state));
+            if (outdated_plan_) {
+                return {};
+            }
         }
         if (!plan.summary.empty()) {
             env_.reporter.note(plan.summary);
         }
         return {};
+    }
+
+    /// The step's objects are taken before the others are released, and kept to the end.
+    Status execute_unlocked(const Step& step, StepState& state) {
+        constexpr Milliseconds shortest_wait = std::chrono::hours(1);
+        const Locks own{Locks::Mode::none, step.only_locks};
+        std::ranges::move(TRY(acquire_locks(env_, own, other_nodes_)),
+                          std::back_inserter(step_locks_));
+        std::ranges::copy(own.objects, std::back_inserter(env_.locked_objects));
+        const std::string before = TRY(read_topology_text(env_));
+        const bool committed = topology_committed(env_);
+        held_.clear();
+        publish(own);
+        TRY(execute(step, state));
+        held_ = TRY(await_locks(env_, locks_, other_nodes_,
+                                std::max(env_.options.lock_timeout, shortest_wait)));
+        publish(locks_);
+        long_steps_done_.insert(completion_key(step));
+        const std::string now = TRY(read_topology_text(env_));
+        outdated_plan_ = now != before;
+        return committed && !topology_committed(env_) ? commit_topology(env_, now) : Status();
+    }
+
+    void publish(const Locks& locks) const {
+        publish_lock_holder(env_, id_, operation_.request, locks);
     }
 
     Status lock() {
@@ -122,19 +176,31 @@ private:
         const bool member =
             loaded && loaded->topology && loaded->topology->node(env_.node) != nullptr;
         recording_ = member || env_.topology_file == env_.path(default_topology_file);
-        const Locks locks = TRY(operation_.locks ? operation_.locks(env_) : Locks{});
+        locks_ = TRY(operation_.locks ? operation_.locks(env_) : Locks{});
+        const Locks& locks = locks_;
+        env_.locked_objects = locks.objects;
         if (!recording_) {
             held_ = TRY(lock_topology_file(env_, locks.cluster));
             return {};
         }
-        held_ = TRY(acquire_locks(env_, locks,
-                                  member ? other_node_names(env_, *loaded->topology)
-                                         : std::vector<std::string>{}));
+        if (member && !locks.local_only) {
+            const site::NodeNames down = down_nodes(env_);
+            const auto is_up = [&](const std::string& node) { return !down.contains(node); };
+            std::ranges::copy_if(other_node_names(env_, *loaded->topology),
+                                 std::back_inserter(other_nodes_), is_up);
+            for (const std::string& node : other_nodes_) {
+                if (!loaded->topology->node(node)->remote) {
+                    copies_.add_node(node);
+                }
+            }
+        }
+        held_ = TRY(await_locks(env_, locks, other_nodes_, env_.options.lock_timeout));
         Locks markers{Locks::Mode::none, {id_}, true};
         if (operation_.resumable) {
             markers.objects.push_back(request_object(operation_.request));
         }
         markers_ = TRY(acquire_locks(env_, markers, {}));
+        publish(locks);
         const bool writes_topology = locks.cluster == Locks::Mode::exclusive ||
                                      std::ranges::count(locks.objects, "topology") > 0;
         const auto unfinished = unfinished_topology_command(env_);
@@ -173,7 +239,8 @@ private:
     /// Lists all steps in the outcome. Returns where those that remain in PLAN are in that list.
     std::vector<std::size_t> drop_completed(Plan& plan) {
         const auto completed = [this](const Step& step) {
-            return step.once && env_.checkpoint.values.contains(completion_key(step));
+            return long_steps_done_.contains(completion_key(step)) ||
+                   (step.once && env_.checkpoint.values.contains(completion_key(step)));
         };
         std::vector<std::size_t> places;
         for (const Step& step : plan.steps) {
@@ -214,7 +281,11 @@ private:
         record_.updated = env_.unix_time_ms() / 1000;
         record_.values = env_.checkpoint.values;
         record_.values["command"] = env_.checkpoint.command;
-        return write_operation_record(env_, record_);
+        TRY(write_operation_record(env_, record_));
+        if (!env_.checkpoint.values.empty() || topology_committed(env_)) {
+            copies_.update(record_);
+        }
+        return {};
     }
 
     /// A failure leaves nothing to continue if it came before the first change or after the last.
@@ -231,6 +302,7 @@ private:
             return;
         }
         remove_operation_record(env_, operation_.request);
+        copies_.remove(operation_.request, outcome_.resumed);
         if (committed) {
             remove_unfinished_topology_command(env_);
         }

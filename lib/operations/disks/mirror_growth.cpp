@@ -20,10 +20,21 @@ constexpr std::chrono::minutes longest_growth_silence{15};
 constexpr std::chrono::seconds longest_resize_silence{5};
 constexpr std::chrono::seconds resize_timeout{30};
 
-Status check_resizable(Session& promoted, const site::Lun& lun, const site::Volume& volume) {
+using Replicas = std::vector<site::Replica>;
+
+Replicas replicas_to_grow(const Machines& machines, const NamedDisk& disk) {
+    Replicas replicas = disk.volume->replicas;
+    std::erase_if(replicas, [absent = machines.left_out(*disk.lun)](const site::Replica& replica) {
+        return absent.contains(replica.node);
+    });
+    return replicas;
+}
+
+Status check_resizable(Session& promoted, const site::Lun& lun, const site::Volume& volume,
+                       const Replicas& replicas) {
     const std::string states = TRY(promoted.run(
         drbdadm::command({"dstate", fmt::format("{}/{}", lun.name, lun.drbd_volume(volume))})));
-    if (std::ranges::count(split(states, "/\n"), "UpToDate") >= std::ssize(volume.replicas)) {
+    if (std::ranges::count(split(states, "/\n"), "UpToDate") >= std::ssize(replicas)) {
         return {};
     }
     return fail(ErrorKind::conflict,
@@ -48,29 +59,31 @@ Result<std::int64_t> await_mirror_size(Environment& env, Session& promoted,
 struct GrowthSurvey {
     Session* promoted = nullptr;
     std::int64_t old_bytes = 0;
+    Replicas replicas{};
     std::map<std::string, deploy::Lvm> lvm{};
     std::int64_t stale_bytes = 0; ///< see deploy::check_growth()
 };
 
-Result<GrowthSurvey> survey_mirror_size(NodeSessions& nodes, const NamedDisk& disk) {
+Result<GrowthSurvey> survey_mirror_size(NodeSessions& nodes, const NamedDisk& disk,
+                                        const Replicas& replicas) {
     const auto live = TRY(read_cluster(nodes.env()));
     const std::string name = TRY(promoted_on(live.state, *disk.lun));
     Session* promoted = TRY(nodes.open(name));
     const std::int64_t bytes = TRY(size_of(*promoted, *disk.volume));
-    return GrowthSurvey{promoted, bytes};
+    return GrowthSurvey{promoted, bytes, replicas};
 }
 
 /// The agent starts no further run on this volume while its growth lock is held.
-Status await_verification(NodeSessions& nodes, const NamedDisk& disk, Session& promoted) {
+Status await_verification(NodeSessions& nodes, const NamedDisk& disk, const GrowthSurvey& survey) {
     const auto query = drbdadm::command(
         {disk.lun->mirror.drbd == "9" ? "status" : "cstate",
          fmt::format("{}/{}", disk.lun->name, disk.lun->drbd_volume(*disk.volume))});
     const auto is_verifying = [&]() -> Result<bool> {
-        for (const site::Replica& replica : disk.volume->replicas) {
+        for (const site::Replica& replica : survey.replicas) {
             Session* node = TRY(nodes.open(replica.node));
             TRY(node->keep_alive());
         }
-        return TRY(promoted.run(query)).find("Verify") != std::string::npos;
+        return TRY(survey.promoted->run(query)).find("Verify") != std::string::npos;
     };
     Environment& env = nodes.env();
     Result<bool> verifying = false;
@@ -85,8 +98,8 @@ Status await_verification(NodeSessions& nodes, const NamedDisk& disk, Session& p
 
 Status survey_growth_space(NodeSessions& nodes, const NamedDisk& disk, GrowthSurvey& survey,
                            const ExtentRanges& zeroed = {}) {
-    TRY(check_resizable(*survey.promoted, *disk.lun, *disk.volume));
-    for (const site::Replica& replica : disk.volume->replicas) {
+    TRY(check_resizable(*survey.promoted, *disk.lun, *disk.volume, survey.replicas));
+    for (const site::Replica& replica : survey.replicas) {
         Session* node = TRY(nodes.open(replica.node));
         survey.lvm[replica.node] = TRY(lvm_on(*node));
     }
@@ -117,7 +130,9 @@ Result<std::int64_t> resize_mirror(Environment& env, const site::Volume& volume,
         volume.device};
     env.reporter.activity(promoted.name(), "resize the mirror");
     if (survey.stale_bytes > 0) {
-        resize.insert(resize.begin() + 1, {"--", "--assume-clean"}); // for drbdsetup
+        if (survey.replicas == volume.replicas) { // otherwise the new space is resynchronized
+            resize.insert(resize.begin() + 1, {"--", "--assume-clean"}); // for drbdsetup
+        }
         // Without a resync, only the zeroing makes the replicas equal. If this command is killed,
         // the session does it once the peers have had time to agree on the size.
         TRY(promoted.defer(zero, longest_resize_silence));
@@ -132,29 +147,42 @@ Result<std::int64_t> resize_mirror(Environment& env, const site::Volume& volume,
 
 } // namespace
 
+Status check_mirror_growth(Machines& machines, const NamedDisk& disk) {
+    const auto steps = TRY(deploy::growth_steps(machines.topology(), machines.reports(), *disk.lun,
+                                                *disk.volume, machines.left_out(*disk.lun)));
+    if (steps.size() == 1) {
+        return {}; // an interrupted run may have left the new space synchronizing
+    }
+    NodeSessions nodes(machines.env());
+    const Replicas replicas = replicas_to_grow(machines, disk);
+    const GrowthSurvey survey = TRY(survey_mirror_size(nodes, disk, replicas));
+    return check_resizable(*survey.promoted, *disk.lun, *disk.volume, replicas);
+}
+
 Result<std::int64_t> grow_mirror(Machines& machines, const site::Topology& topology,
                                  const NamedDisk& disk) {
     Environment& env = machines.env();
     const site::Volume& volume = *disk.volume;
     env.step_had_no_effect = true;
-    auto steps = TRY(deploy::growth_steps(topology, machines.reports(), *disk.lun, volume));
+    const Replicas replicas = replicas_to_grow(machines, disk);
+    auto steps = TRY(deploy::growth_steps(topology, machines.reports(), *disk.lun, volume,
+                                          machines.left_out(*disk.lun)));
     NodeSessions nodes(env);
-    for (const site::Replica& replica : volume.replicas) { // a killed run may still be cleaning up
+    for (const site::Replica& replica : replicas) { // a killed run may still be cleaning up
         Session* node = TRY(nodes.open(replica.node));
         TRY(node->lock(growth_lock_file(volume.drbd_minor()), longest_growth_silence));
     }
-    GrowthSurvey survey = TRY(survey_mirror_size(nodes, disk));
+    GrowthSurvey survey = TRY(survey_mirror_size(nodes, disk, replicas));
     if (steps.size() == 1 && survey.old_bytes >= volume.size_mib << 20) {
         env.step_had_no_effect = false;
         return survey.old_bytes; // an interrupted run has done this part
     }
-    TRY(disk.lun->mirror.verify_days > 0 ? await_verification(nodes, disk, *survey.promoted)
-                                         : Status());
+    TRY(disk.lun->mirror.verify_days > 0 ? await_verification(nodes, disk, survey) : Status());
     TRY(remove_zeroing_volumes(nodes, volume));
     TRY(survey_growth_space(nodes, disk, survey));
     ExtentRanges zeroed = TRY(zero_free_extents(nodes, volume, survey.lvm));
     if (!zeroed.empty()) { // that may have taken hours
-        survey = TRY(survey_mirror_size(nodes, disk));
+        survey = TRY(survey_mirror_size(nodes, disk, replicas));
         TRY(survey_growth_space(nodes, disk, survey, zeroed));
     }
     env.step_had_no_effect = false;
@@ -168,7 +196,7 @@ Result<std::int64_t> grow_mirror(Machines& machines, const site::Topology& topol
     TRY(machines.take(steps));
     TRY(survey.promoted->commit());
     const std::int64_t bytes = TRY(resize_mirror(env, volume, survey, resize));
-    if (survey.stale_bytes == 0) {
+    if (survey.stale_bytes == 0 && replicas == volume.replicas) {
         env.reporter.note(fmt::format(
             "{} cannot fail over until DRBD has synchronized the new space.", disk.lun->name));
     }

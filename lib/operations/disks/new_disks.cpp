@@ -4,6 +4,8 @@
 #include <twinsite/deploy/thin_pool.hpp>
 #include <twinsite/operations/disks/new_disks.hpp>
 #include <twinsite/operations/disks/running_copies.hpp>
+#include <twinsite/operations/live.hpp>
+#include <twinsite/site/ids.hpp>
 #include <twinsite/site/storage.hpp>
 
 #include <fmt/format.h>
@@ -228,14 +230,43 @@ Status add_udev_step(std::vector<deploy::Step>& steps, Machines& machines,
 
 } // namespace
 
-NewDisks::NewDisks(Machines& machines, const site::Topology& topology, std::set<std::string> named)
+Result<std::vector<deploy::Step>> steps_to_hide_disks(Machines& machines, const std::string& node) {
+    const site::Topology& topology = machines.topology();
+    std::vector<deploy::Step> steps;
+    if (!machines.reports().at(node).disks.empty() ||
+        site::any_lun_has(topology, &site::Capabilities::several_paths)) {
+        TRY(add_lvm_filter_step(steps, machines, topology, node));
+    }
+    TRY(add_udev_step(steps, machines, topology, node));
+    return steps;
+}
+
+NewDisks::NewDisks(Machines& machines, const site::Topology& topology, std::set<std::string> named,
+                   std::string new_lun)
     : machines_(machines)
     , topology_(topology)
-    , named_(std::move(named)) {}
+    , named_(std::move(named))
+    , new_lun_(std::move(new_lun)) {}
+
+Result<std::vector<deploy::Step>> NewDisks::joining(const deploy::Reports& proven) const {
+    auto steps = TRY(alone_ == nullptr ? std::vector<deploy::Step>()
+                                       : steps_to_begin_alone(machines_, *alone_, proven));
+    const auto more = TRY(steps_to_join(machines_, topology_, proven));
+    steps.insert(steps.end(), more.begin(), more.end());
+    return steps;
+}
 
 Status NewDisks::check() {
     deploy::DiskSurvey survey{.reports = machines_.reports(), .named = named_};
     survey.joining = TRY(joining_devices(machines_, topology_));
+    if (const site::Lun* lun = topology_.lun(new_lun_);
+        lun != nullptr && !machines_.left_out(*lun).empty() &&
+        TRY(read_cluster(machines_.env())).state.resource(site::mirror_id(new_lun_)) == nullptr) {
+        alone_ = lun;
+        for (const site::Volume& volume : lun->volumes) {
+            survey.joining.insert(volume.device);
+        }
+    }
     if (!deploy::plan_preparation(topology_, survey).empty()) {
         for (const auto& [node, report] : survey.reports) {
             if (!report.disks.empty()) {
@@ -268,14 +299,11 @@ Status NewDisks::check() {
         }
     }
     filter_steps_.clear();
-    const bool multipath = site::any_lun_has(topology_, &site::Capabilities::several_paths);
-    for (const auto& [node, report] : survey.reports) {
-        TRY(report.disks.empty() && !multipath
-                ? Status()
-                : add_lvm_filter_step(filter_steps_, machines_, topology_, node));
-        TRY(add_udev_step(filter_steps_, machines_, topology_, node));
+    for (const auto& report : survey.reports) {
+        const auto steps = TRY(steps_to_hide_disks(machines_, report.first));
+        filter_steps_.insert(filter_steps_.end(), steps.begin(), steps.end());
     }
-    joins_ = !TRY(steps_to_join(machines_, topology_, proven_reports())).empty();
+    joins_ = !TRY(joining(proven_reports())).empty();
     return {};
 }
 
@@ -298,14 +326,17 @@ Result<std::vector<deploy::Step>> NewDisks::preview_preparation() const {
         add_untagging(steps, disk);
     }
     std::ranges::copy(filter_steps_, std::back_inserter(steps));
-    const auto joining = TRY(steps_to_join(machines_, topology_, reports));
-    std::ranges::copy(joining, std::back_inserter(steps));
+    const auto joins = TRY(joining(reports));
+    std::ranges::copy(joins, std::back_inserter(steps));
     std::ranges::copy(deploy::promotion_steps(topology_, reports), std::back_inserter(steps));
     return steps;
 }
 
 std::vector<deploy::Step> NewDisks::preview_mirrors() const {
-    return deploy::mirror_steps(topology_, proven_reports(), named_);
+    site::Topology others = topology_; // prepare() has made the metadata of that one
+    std::erase_if(others.luns,
+                  [&](const site::Lun& lun) { return alone_ != nullptr && lun.name == new_lun_; });
+    return deploy::mirror_steps(others, proven_reports(), named_);
 }
 
 bool NewDisks::erases() const {
@@ -315,6 +346,7 @@ bool NewDisks::erases() const {
 }
 
 Status NewDisks::prepare() {
+    TRY(machines_.record_absence());
     TRY(machines_.take(pool_steps_));
     TRY(machines_.take(deploy::pool_steps(topology_, machines_.reports())));
     TRY(erase_new_disks(machines_, disks_));
@@ -322,7 +354,7 @@ Status NewDisks::prepare() {
     TRY(machines_.take(filter_steps_));
     if (joins_) {
         machines_.look(Machines::Scope::storage);
-        const auto steps = TRY(steps_to_join(machines_, topology_, proven_reports()));
+        const auto steps = TRY(joining(proven_reports()));
         TRY(machines_.take(steps));
         machines_.look(Machines::Scope::storage);
     }

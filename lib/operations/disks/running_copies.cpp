@@ -1,7 +1,12 @@
+#include "lib/operations/storage/driver.hpp"
+
 #include <twinsite/base/text.hpp>
+#include <twinsite/deploy/catch_up.hpp>
 #include <twinsite/deploy/sync.hpp>
 #include <twinsite/operations/disks/running_copies.hpp>
+#include <twinsite/operations/live.hpp>
 #include <twinsite/site/addition.hpp>
+#include <twinsite/site/storage.hpp>
 
 #include <fmt/format.h>
 
@@ -53,6 +58,9 @@ Result<std::vector<deploy::Step>> steps_for_disks(Machines& machines,
                                                   const site::Lun& lun, const site::Volume& volume,
                                                   const deploy::Reports& proven) {
     auto disks = deploy::new_disks(topology, proven, volume);
+    std::erase_if(disks, [absent = machines.left_out(lun)](const deploy::NewDisk& disk) {
+        return absent.contains(disk.at.node);
+    });
     for (deploy::NewDisk& disk : disks) {
         if (std::ranges::any_of(proven.at(disk.at.node).disks, [&](const auto& each) {
                 return each.device == disk.at.disk && !each.missing;
@@ -76,7 +84,7 @@ std::ptrdiff_t copies_lacking(const std::vector<RunningCopy>& copies, const site
 /// A mirror that lacks all of its volumes is only about to start.
 bool joins_everywhere(const std::vector<RunningCopy>& copies, const site::Lun& lun,
                       const site::Volume& volume) {
-    return copies_lacking(copies, volume) == std::ssize(copies) &&
+    return !copies.empty() && copies_lacking(copies, volume) == std::ssize(copies) &&
            std::ranges::any_of(lun.volumes, [&](const site::Volume& other) {
                return copies_lacking(copies, other) == 0;
            });
@@ -115,7 +123,7 @@ Result<std::vector<deploy::Step>> steps_for_lun(Machines& machines, const site::
                                                 const site::Lun& lun,
                                                 const deploy::Reports& proven) {
     auto copies = TRY(running_copies(machines, lun));
-    if (all_copies_stopped(copies) && lacks_metadata(machines.reports(), lun)) {
+    if (!copies.empty() && all_copies_stopped(copies) && lacks_metadata(machines.reports(), lun)) {
         return fail(may_not_join(lun, copies.front().node));
     }
     std::vector<deploy::Step> steps;
@@ -146,10 +154,56 @@ Result<std::vector<deploy::Step>> steps_for_lun(Machines& machines, const site::
 
 Result<std::vector<RunningCopy>> running_copies(Machines& machines, const site::Lun& lun) {
     std::vector<RunningCopy> copies;
+    const site::NodeNames absent = machines.left_out(lun);
     for (const site::Replica& replica : lun.replicas()) {
-        copies.push_back(TRY(running_copy_on(machines, lun, replica.node)));
+        if (!absent.contains(replica.node)) {
+            copies.push_back(TRY(running_copy_on(machines, lun, replica.node)));
+        }
     }
     return copies;
+}
+
+Result<std::vector<deploy::Step>> steps_to_begin_alone(Machines& machines, const site::Lun& lun,
+                                                       const deploy::Reports& proven) {
+    std::vector<deploy::Step> steps;
+    for (const site::Volume& volume : lun.volumes) {
+        const auto more = TRY(steps_for_disks(machines, machines.topology(), lun, volume, proven));
+        steps.insert(steps.end(), more.begin(), more.end());
+    }
+    return steps;
+}
+
+Status check_single_replica(const Machines& machines, const NamedDisk& disk, bool is_new_lun) {
+    const site::Lun& lun = *disk.lun;
+    const site::NodeNames absent = machines.left_out(lun);
+    if (absent.empty()) {
+        return {};
+    }
+    const std::string name = name_of(disk);
+    const std::string& node = *absent.begin();
+    const auto refuse = [&](std::string_view why) {
+        return fail(ErrorKind::conflict,
+                    fmt::format("{} cannot be created or grown without {}: {}", name, node, why));
+    };
+    if (lun.mirror.drbd == "9" || lun.members().size() > 2) {
+        return refuse("that requires DRBD 8.4");
+    }
+    if (absent.size() > 1) {
+        return refuse("no replica is available");
+    }
+    if (is_new_lun && site::capabilities_of(lun).image_files) {
+        return refuse("a new datastore needs both replicas");
+    }
+    if (!deploy::can_follow(machines.topology(), *disk.volume, node)) {
+        return refuse("its disk there is not in that node's pool");
+    }
+    if (!is_new_lun) {
+        const Live live = TRY(read_cluster(machines.env()));
+        TRY(promoted_on(live.state, lun).map([](const std::string&) {}));
+    }
+    machines.env().reporter.warning(fmt::format(
+        "warning: {} has only one replica until {} has returned and caught up", name, node));
+    return {};
 }
 
 Result<std::int64_t> disk_bytes(Machines& machines, const site::Replica& at) {

@@ -7,6 +7,7 @@
 #include <twinsite/base/snapshot_conventions.hpp>
 #include <twinsite/base/vm_conventions.hpp>
 #include <twinsite/deploy/thin_pool.hpp>
+#include <twinsite/operations/absence.hpp>
 #include <twinsite/operations/disks/unused.hpp>
 #include <twinsite/operations/domains.hpp>
 #include <twinsite/site/disk_move.hpp>
@@ -35,6 +36,7 @@ Status renew_generation_id(NodeSessions& nodes, const site::Topology& topology,
                            const site::Vm& vm) {
     const std::string old = TRY(read_file(vm.config));
     const std::string renewed = TRY(with_new_genid(old));
+    TRY(renewed == old ? Status() : record_missed(nodes.env(), topology, {.vms = {vm.name}}));
     for (const site::Node& node : topology.nodes) {
         if (renewed == old || (!node.compute && node.name != nodes.env().node)) {
             continue;

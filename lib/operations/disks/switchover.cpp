@@ -9,6 +9,7 @@
 #include <twinsite/base/tool_commands.hpp>
 #include <twinsite/config/topology_file.hpp>
 #include <twinsite/deploy/generations.hpp>
+#include <twinsite/operations/absence.hpp>
 #include <twinsite/operations/kept_hosts.hpp>
 #include <twinsite/operations/move_disk.hpp>
 #include <twinsite/operations/names.hpp>
@@ -34,18 +35,13 @@ constexpr Milliseconds to_answer{45000};
 constexpr Milliseconds longest_silence_in_switch = to_answer + std::chrono::seconds(15);
 constexpr Milliseconds switchover_poll{500};
 
-bool is_known_down(const Result<Live>& live, const std::string& name) {
-    const site::NodeState* node = live ? live->state.node(name) : nullptr;
-    return node != nullptr && live->state.quorate && !node->online && !node->unclean &&
-           !node->pending;
-}
-
 /// Those that are known to be down are not asked.
 Answers run_on_all(Environment& env, const site::Topology& topology, const Session::Words& argv) {
-    const auto live = read_cluster(env);
+    const site::NodeNames down = down_nodes(env);
+
     std::map<std::string, deploy::Errand> requests;
     for (const site::Node& node : topology.nodes) {
-        if (!is_known_down(live, node.name)) {
+        if (!down.contains(node.name)) {
             requests[node.name].run = {.argv = argv, .input = {}};
         }
     }
@@ -69,8 +65,7 @@ Result<Session> session_to_end(Environment& env, const site::DiskMove& move) {
             return session;
         }
         const bool has_guest = session && session->execute({"pgrep", "^qemu"});
-        if (move.phase == Phase::moved ||
-            (!has_guest && is_known_down(read_cluster(env), move.host))) {
+        if (move.phase == Phase::moved || (!has_guest && down_nodes(env).contains(move.host))) {
             return session_for_move(env, env.node, move.vm);
         }
         if (deadline.passed(env.clock)) {
@@ -254,21 +249,23 @@ Status Switchover::record() {
     env_.reporter.activity(env_.node, "write the new disk into every node's files");
     const Answers answers =
         run_on_all(env_, topology_, {"twinsite", "record-disk-move", "--", move_.vm});
+    site::Backlogs missed;
     for (const site::Node& node : topology_.nodes) {
-        const auto found = answers.find(node.name);
-        std::string why = "it is down";
-        if (found != answers.end()) {
-            const auto& answer = found->second;
-            if (answer && answer->output.ok()) {
-                continue;
-            }
-            why = answer ? answer->output.error_text() : answer.error().message;
+        if (!answers.contains(node.name)) {
+            missed[node.name].vms = {move_.vm};
         }
+    }
+    TRY(record_backlogs(env_, topology_, missed));
+    for (const auto& [node, answer] : answers) {
+        if (answer && answer->output.ok()) {
+            continue;
+        }
+        const std::string why = answer ? answer->output.error_text() : answer.error().message;
         TRY(enter(Phase::moved));
         return fail(ErrorKind::unreachable,
                     fmt::format("{} of {} is now on {}, but {} still has the old files ({}) and "
                                 "will not start it: run the command again once that is fixed",
-                                move_.device, move_.vm, move_.to, node.name, why));
+                                move_.device, move_.vm, move_.to, node, why));
     }
     return {};
 }

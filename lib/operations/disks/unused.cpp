@@ -7,6 +7,7 @@
 #include <twinsite/base/text.hpp>
 #include <twinsite/config/topology_file.hpp>
 #include <twinsite/deploy/node_files.hpp>
+#include <twinsite/operations/absence.hpp>
 #include <twinsite/operations/disks/space.hpp>
 #include <twinsite/operations/disks/unused.hpp>
 #include <twinsite/site/disk_move.hpp>
@@ -243,10 +244,13 @@ Status prove_only_user(Environment& env, const site::Topology& topology, const S
 
 Status prove_ours(Environment& env, const std::vector<NamedDisk>& disks) {
     NodeSessions nodes(env);
+    const site::NodeNames absent = absent_nodes(env);
     for (const NamedDisk& disk : disks) {
         for (const site::Replica& replica : disk.volume->replicas) {
-            Session* node = TRY(nodes.open(replica.node));
-            TRY(check_owned_on(*node, replica.disk));
+            if (!absent.contains(replica.node)) { // otherwise when it catches up
+                Session* node = TRY(nodes.open(replica.node));
+                TRY(check_owned_on(*node, replica.disk));
+            }
         }
     }
     return {};

@@ -127,6 +127,9 @@ Result<ExtentRanges> zero_free_extents(NodeSessions& nodes, const site::Volume& 
                                        const std::map<std::string, deploy::Lvm>& lvm) {
     std::vector<ZeroingVolume> created;
     for (const site::Replica& at : volume.replicas) {
+        if (!lvm.contains(at.node)) {
+            continue; // it is down, and gets the new space by a resync
+        }
         const deploy::LogicalVolume* disk = lvm.at(at.node).find(at.disk);
         if (disk != nullptr && disk->starts_zeroed()) {
             continue;

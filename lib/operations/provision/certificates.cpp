@@ -72,7 +72,9 @@ Result<std::vector<deploy::Step>> plan_migration_setup(const Machines& machines,
         const std::string path = deploy::authority_file(service);
         deploy::Errand request;
         request.run = {{"cat", path}, {}};
-        const auto copies = TRY(ask_all(machines.env(), topology.members(), request));
+        auto members = topology.members();
+        std::erase_if(members, [&](const auto& m) { return !machines.reports().contains(m.name); });
+        const auto copies = TRY(ask_all(machines.env(), members, request));
         std::vector<std::string> stored;
         stored.reserve(copies.size());
         for (const auto& [node, answer] : copies) {
@@ -116,6 +118,11 @@ Result<Plan> plan(Environment& env, const RenewCertificatesRequest& request) {
         add_commands(result, env, TRY(plan_migration_setup(machines, deploy::Renewal::all)));
     }
     result.append(TRY(plan_witness(env, topology, deploy::Renewal::all)));
+    if (!result.steps.empty() && !machines.absent().empty()) {
+        report_absence(machines);
+        result.add({.name = "record the renewal for the nodes that are down",
+                    .run = [&env, topology] { return record_missed(env, topology); }});
+    }
     if (result.steps.empty()) {
         return fail(
             ErrorKind::conflict,

@@ -1,11 +1,13 @@
 // `deploy`: from hosts with the packages to a running cluster. Each run probes the hosts and plans
 // only what is missing.
 #include "lib/operations/provision/stages.hpp"
+#include "lib/operations/provision/vm_media.hpp"
 #include "lib/operations/storage/host_setup.hpp"
 
 #include <twinsite/base/text.hpp>
 #include <twinsite/deploy/requirements.hpp>
 #include <twinsite/operations/disks/new_disks.hpp>
+#include <twinsite/operations/disks/running_copies.hpp>
 #include <twinsite/operations/domains.hpp>
 #include <twinsite/operations/input_checks.hpp>
 #include <twinsite/operations/inspection.hpp>
@@ -50,12 +52,14 @@ public:
         const auto vms = read_vm_domains(topology_).readable;
         TRY(plan_host_setup());
         TRY(preflight(probed_ms, vms));
+        TRY(check_missing_replicas());
         const auto sbd = TRY(sbd_steps());
         Plan plan;
         if (how_.addition && target_.text != TRY(read_topology_text(env_))) {
             plan.add(commit_step(env_, "update the topology", how_.addition));
         }
         if (sets_up_hosts) {
+            plan.append(TRY(plan_trust(env_, topology_)));
             plan.append(TRY(plan_witness(env_, topology_, deploy::Renewal::when_due)));
         }
         add_commands(plan, env_, deploy::sample_cluster_steps(machines_.reports()));
@@ -65,8 +69,12 @@ public:
                           command_lines(migration_)));
         }
         plan.append(plan_chap_secrets(env_, topology_, vms));
+        plan.append(plan_isos_for_new_nodes(vms));
         add_commands(plan, env_, setup_.steps);
         add_commands(plan, env_, sbd);
+        if (sets_up_hosts) {
+            plan.append(plan_catch_up(env_, machines_));
+        }
         add_commands(plan, env_, services);
         plan.add(
             step("wait until all nodes are members", &Deployment::wait_for_members, Effect::none));
@@ -126,12 +134,42 @@ private:
                    : fail(ErrorKind::conflict, "the machines are not ready; nothing was changed");
     }
 
+    Plan plan_isos_for_new_nodes(const std::vector<site::VmDomain>& vms) {
+        site::Topology awaited = topology_;
+        std::erase_if(awaited.nodes, [&](const auto& n) { return !env_.awaited.contains(n.name); });
+        Plan copies;
+        for (const site::VmDomain& each : vms) {
+            if (auto missing = plan_missing_iso_copies(env_, awaited, each.domain)) {
+                copies.append(*std::move(missing));
+            } else {
+                env_.reporter.warning(fmt::format("warning: an ISO image of {} is not copied: {}",
+                                                  each.vm.name, missing.error().message));
+            }
+        }
+        return copies;
+    }
+
+    /// New volumes get one replica while the other is left out.
+    Status check_missing_replicas() {
+        const site::Topology before = TRY(load_topology(env_));
+        for (const site::Lun& lun : topology_.luns) {
+            const site::Lun* old = before.lun(lun.name);
+            for (const site::Volume& volume : lun.volumes) {
+                if (old == nullptr ||
+                    std::ranges::count(old->volumes, volume.device, &site::Volume::device) == 0) {
+                    TRY(check_single_replica(machines_, {&lun, &volume}, old == nullptr));
+                }
+            }
+        }
+        return {};
+    }
+
     /// The policy "majority" needs sbd. Under "arbitrated" it would occupy the watchdog.
     Result<std::vector<deploy::Step>> sbd_steps() {
         const site::Isolation policy = topology_.policy.isolation;
         std::vector<deploy::Step> steps;
         for (const site::Node& node : topology_.members()) {
-            if (policy == site::Isolation::keep_home ||
+            if (policy == site::Isolation::keep_home || machines_.absent().contains(node.name) ||
                 machines_.reports().at(node.name).cluster_runs) {
                 continue;
             }
@@ -210,11 +248,13 @@ private:
     Status set_up_migration() {
         TRY(machines_.take(migration_));
         env_.reporter.activity(env_.node, "test the connections for live migration");
+        site::Topology present = topology_;
+        present.nodes = present_nodes(env_, topology_.nodes);
         std::map<std::string, deploy::Errand> requests;
-        for (const site::Node& node : topology_.nodes) {
+        for (const site::Node& node : present.nodes) {
             deploy::Questions& questions = requests[node.name].look.emplace();
             questions.versions = false;
-            questions.hypervisors = deploy::questions_for(topology_, node).hypervisors;
+            questions.hypervisors = deploy::questions_for(present, node).hypervisors;
         }
         for (const auto& [node, answer] : env_.remote.ask_each(requests, formation_timeout)) {
             const std::string& problem =
@@ -228,11 +268,12 @@ private:
 
     /// Remote nodes connect only once the topology is applied.
     Status wait_for_members() {
+        const auto members = present_nodes(env_, topology_.members());
         std::string missing;
         const bool formed =
             poll_until(env_.clock, env_.deadline(formation_timeout), Milliseconds(1000), [&] {
                 const auto live = read_cluster(env_);
-                return std::ranges::all_of(topology_.members(), [&](const site::Node& node) {
+                return std::ranges::all_of(members, [&](const site::Node& node) {
                     missing =
                         live ? node.name + " has not joined the cluster" : live.error().message;
                     const site::NodeState* state = live ? live->state.node(node.name) : nullptr;
@@ -248,7 +289,7 @@ private:
     const site::Topology& topology_ = target_.topology;
     std::set<std::string> named_{how_.use_disks.begin(), how_.use_disks.end()};
     Machines machines_{env_, topology_};
-    NewDisks disks_{machines_, topology_, named_};
+    NewDisks disks_{machines_, topology_, named_, how_.new_lun};
     std::vector<deploy::Step> migration_;
     HostSetup setup_;
 };
@@ -287,7 +328,7 @@ Status verify_service(Environment& env, const site::Topology& topology) {
 /// A node that rejoins has lost its power and regained it.
 Plan plan_fencing_test(Environment& env, const site::Topology& topology) {
     std::vector<Visit> visits;
-    for (const site::Node& node : topology.nodes) {
+    for (const site::Node& node : present_nodes(env, topology.nodes)) {
         if (node.name != env.node) {
             Plan fence;
             add_commands(fence, env,
@@ -313,7 +354,12 @@ Result<NodesPlan> plan_nodes(Environment& env, const EditedTopology& target, con
     }
     TRY(check_devices_and_secrets(env, target.topology));
     // An addition has checked its own VM, and must not fail because of the others.
-    TRY(how.addition ? Status() : check_vms_together(env, target.topology));
+    if (const Status together = how.addition ? Status() : check_vms_together(env, target.topology);
+        !together && how.is_recovery) {
+        env.reporter.warning("warning: " + together.error().message);
+    } else {
+        TRY(together);
+    }
     return std::make_shared<Deployment>(env, target, how)->make_plan();
 }
 
@@ -366,6 +412,7 @@ Result<Plan> plan_rollout(Environment& env, const Rollout& how) {
 
 Result<Plan> plan(Environment& env, const DeployRequest& request) {
     const site::Topology topology = TRY(load_topology(env));
+    await_reachable_nodes(env, topology);
     const Plan tests = request.test_fencing ? plan_fencing_test(env, topology) : Plan();
     Plan result = TRY(plan_rollout(env, {.use_disks = request.use_disks, .tests = tests}));
     if (request.test_fencing) {

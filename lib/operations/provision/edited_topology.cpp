@@ -1,6 +1,7 @@
 
 #include <twinsite/base/file.hpp>
 #include <twinsite/config/topology_file.hpp>
+#include <twinsite/operations/absence.hpp>
 #include <twinsite/operations/edited_topology.hpp>
 #include <twinsite/operations/kept_hosts.hpp>
 #include <twinsite/operations/machines.hpp>
@@ -107,6 +108,7 @@ Step commit_step(Environment& env, std::string name, Edit edit) {
         if (const auto own = records.find(env.node); own != records.end()) {
             TRY(replace_file(env.path(own->second.path), own->second.content, own->second.mode));
         }
+        TRY(record_missed(env, edited.topology));
         return commit_topology(env, edited.text);
     };
     return {.node = env.node, .name = std::move(name), .run = std::move(commit)};

@@ -188,6 +188,7 @@ Result<Plan> plan(Environment& env, const InitRequest& request) {
     if (!request.thick) {
         topology = deploy::with_thin_pools(*std::move(topology), reports);
     }
+    topology->policy.ssh_trust = !request.no_ssh_trust;
     Json document = Json::parse(config::to_text(*topology));
     document.erase("corosync"); // only defaults
     const std::string text = compact_json(document);

@@ -5,6 +5,7 @@
 #include <twinsite/base/scsi_identity.hpp>
 #include <twinsite/base/text.hpp>
 #include <twinsite/cluster/configuration.hpp>
+#include <twinsite/operations/absence.hpp>
 #include <twinsite/site/domain_edit.hpp>
 #include <twinsite/site/host_capabilities.hpp>
 #include <twinsite/site/xen.hpp>
@@ -49,7 +50,7 @@ Result<std::string> libvirt_reply(const std::string& host, const Result<deploy::
 Answers ask_compute_hosts(Environment& env, const site::Topology& topology,
                           const deploy::Errand& request) {
     std::map<std::string, deploy::Errand> requests;
-    for (const site::Node& node : topology.nodes) {
+    for (const site::Node& node : present_nodes(env, topology.nodes)) {
         if (node.compute) {
             requests[node.name] = request;
         }
@@ -239,6 +240,9 @@ Result<DomainFile> generate_domain(Environment& env, const site::Topology& topol
                                    const AddVmRequest& add) {
     TRY(check_hardware_options(add));
     const auto capabilities = TRY(xml_from_compute_hosts(env, topology, {"capabilities"}));
+    if (capabilities.empty()) {
+        return fail(ErrorKind::unreachable, "all compute hosts are down");
+    }
     if (topology.xen()) {
         return generate_xen_domain(env, topology, add, capabilities);
     }

@@ -8,6 +8,7 @@
 #include <twinsite/deploy/node_files.hpp>
 #include <twinsite/operations/disks/guests.hpp>
 #include <twinsite/operations/disks/mirror_growth.hpp>
+#include <twinsite/operations/disks/running_copies.hpp>
 #include <twinsite/operations/live.hpp>
 #include <twinsite/site/domain.hpp>
 
@@ -84,11 +85,23 @@ void warn_of_single_slice(Environment& env, const site::Topology& topology, cons
     }
 }
 
+Status check_growth_possible(Environment& env, const site::Topology& topology,
+                             const std::string& name) {
+    const NamedDisk disk = TRY(find_disk(topology, name));
+    Machines machines(env, topology);
+    machines.look(Machines::Scope::storage);
+    TRY(machines.all_reachable());
+    TRY(check_single_replica(machines, disk, false));
+    return check_mirror_growth(machines, disk);
+}
+
 Status grow_disk(Environment& env, const site::Topology& topology, const std::string& name) {
     const NamedDisk disk = TRY(find_disk(topology, name));
     Machines machines(env, topology);
     machines.look(Machines::Scope::storage);
     TRY(machines.all_reachable());
+    TRY(machines.left_out(*disk.lun).empty() ? Status()
+                                             : machines.record_absence({disk.lun->name}));
     const std::int64_t bytes = TRY(grow_mirror(machines, topology, disk));
     return driver_of(disk.lun).announce_size(env, topology, disk, bytes);
 }
@@ -141,7 +154,9 @@ Result<Plan> plan(Environment& env, const AddLunRequest& request) {
     const site::Topology topology = TRY(load_topology(env));
     if (is_continued(env,
                      std::ranges::count(topology.luns, request.lun.name, &site::Lun::name) > 0)) {
-        return plan_rollout(env, {request.use_disks, unchanged});
+        return plan_rollout(
+            env,
+            {.use_disks = request.use_disks, .addition = unchanged, .new_lun = request.lun.name});
     }
     site::LunWish wanted = request.lun;
     for (const std::string& fabric : request.portals) {
@@ -155,8 +170,9 @@ Result<Plan> plan(Environment& env, const AddLunRequest& request) {
     if (lun.mirror.secret_file.empty()) {
         lun.mirror.secret_file = env.path(deploy::mirror_secret_file);
     }
-    return plan_rollout(env,
-                        {request.use_disks, setting({"luns", lun.name}, config::to_text(lun))});
+    return plan_rollout(env, {.use_disks = request.use_disks,
+                              .addition = setting({"luns", lun.name}, config::to_text(lun)),
+                              .new_lun = lun.name});
 }
 
 Result<Plan> plan(Environment& env, const GrowRequest& request) {
@@ -180,6 +196,7 @@ Result<Plan> plan_volume_growth(Environment& env, const site::Topology& topology
     }
     const Edit edit = setting(path, std::to_string(request.size_mib));
     const EditedTopology after = TRY(edit_topology(env, edit));
+    const Status possible = check_growth_possible(env, after.topology, request.name);
     Plan result{
         {{.node = env.node,
           .name =
@@ -187,6 +204,9 @@ Result<Plan> plan_volume_growth(Environment& env, const site::Topology& topology
           .run = [&env, after, request] { return grow_disk(env, after.topology, request.name); }},
          commit_step(env, "update the topology", edit)}};
     result.append(plan_distribution(env, after));
+    if (!possible && !result.refusal) {
+        result.refusal = possible.error();
+    }
     if (old.lun->client_of(*old.volume) != nullptr) {
         result.summary =
             "Rescan the volume on its clients now. On Linux: iscsiadm -m session --rescan";

@@ -201,7 +201,7 @@ Status Machines::collect_topology() {
 Status Machines::check_new_secrets() const {
     for (const std::string& path : new_secrets_) {
         std::map<std::string, deploy::Errand> requests;
-        for (const site::Node& node : topology_.nodes) {
+        for (const site::Node& node : present_nodes(env_, topology_.nodes)) {
             requests[node.name].run = {{"test", "-e", path}, {}};
             requests[node.name].look.emplace().versions = false;
         }
@@ -223,6 +223,11 @@ Status Machines::check_keys() const {
                     fmt::format("{} cannot be generated while {} is unreachable",
                                 *new_secrets_.begin(), silent_.begin()->first));
     }
+    // A node could not rejoin to get this one.
+    if (new_secrets_.contains(topology_.wire.key_file) && !absent_.empty()) {
+        return fail(ErrorKind::unreachable, fmt::format("{} cannot be generated while {} is down",
+                                                        topology_.wire.key_file, *absent_.begin()));
+    }
     for (const auto& [node, report] : reports_) {
         for (const std::string& key : {topology_.wire.key_file, {deploy::remote_key_file}}) {
             // On a reinstalled host, the packages have generated a key of their own.
@@ -241,11 +246,17 @@ Status Machines::check_keys() const {
 }
 
 void Machines::look(Scope scope) {
+    site::Topology present = topology_;
+    present.nodes = present_nodes(env_, topology_.nodes);
+    absent_ = env_.absent;
+    std::erase_if(absent_, [&](const auto& name) { return only_ || !topology_.node(name); });
+    std::erase_if(present.nodes,
+                  [&](const site::Node& node) { return only_ && !only_->contains(node.name); });
     std::map<std::string, deploy::Errand> requests;
-    for (const site::Node& node : topology_.nodes) {
+    for (const site::Node& node : present.nodes) {
         deploy::Questions questions;
         if (scope != Scope::files) {
-            questions = deploy::questions_for(topology_, node);
+            questions = deploy::questions_for(present, node);
         }
         if (scope != Scope::everything) {
             questions.addresses.clear();
@@ -265,6 +276,9 @@ void Machines::look(Scope scope) {
         } else {
             silent_[node] = answer.error().message;
         }
+    }
+    if (scope != Scope::files && !only_) {
+        leave_out_outdated_replicas();
     }
 }
 
@@ -294,6 +308,7 @@ Result<deploy::Succession> Machines::check_files(bool force) const {
             return fail(ours.error().in(node));
         }
     }
+    TRY(force ? Status() : check_not_outdated(env_));
     TRY(check_keys());
     TRY(check_features_supported(env_, topology_, files_, reports_));
     auto succession = TRY(deploy::plan_succession(env_.node, files_, reports_));
@@ -303,6 +318,8 @@ Result<deploy::Succession> Machines::check_files(bool force) const {
 
 Status Machines::write_files(bool force) {
     const deploy::Succession succession = TRY(check_files(force));
+    edited_ = succession.edited;
+    TRY(record_absence());
     // This host first: the next run must find a new key, and the new generations, here.
     std::array<std::map<std::string, deploy::Errand>, 2> rounds;
     for (const auto& [node, report] : reports_) {
@@ -374,7 +391,7 @@ void add_commands(Plan& plan, Environment& env, const std::vector<deploy::Step>&
 Result<std::map<std::string, deploy::Answer>>
 ask_all(Environment& env, const std::vector<site::Node>& nodes, const deploy::Errand& request) {
     std::map<std::string, deploy::Errand> requests;
-    for (const site::Node& node : nodes) {
+    for (const site::Node& node : present_nodes(env, nodes)) {
         requests[node.name] = request;
     }
     std::map<std::string, deploy::Answer> answers;
@@ -397,9 +414,10 @@ Result<deploy::Succession> compare_topologies(Environment& env, const site::Topo
         env.topology_file != env.path(default_topology_file)) {
         return {};
     }
+    TRY(check_not_outdated(env));
     auto files = TRY(topology_copies(env, topology));
     std::map<std::string, deploy::Errand> requests;
-    for (const site::Node& node : topology.nodes) {
+    for (const site::Node& node : present_nodes(env, topology.nodes)) {
         deploy::Questions& questions = requests[node.name].look.emplace();
         questions.files = files[node.name];
         questions.only_files = true;
@@ -434,6 +452,9 @@ NodeComparison compare_nodes(Environment& env, const site::Topology& topology) {
     machines.look(Machines::Scope::files);
     for (const auto& [node, why] : machines.silent()) {
         result.left_out.push_back(fmt::format("files of {} not compared: {}", node, why));
+    }
+    for (const std::string& node : machines.absent()) {
+        result.left_out.push_back(fmt::format("files of {} not compared: it is down", node));
     }
     result.findings = deploy::check_files(machines.reports());
     const auto clocks = deploy::check_clocks(machines.reports());

@@ -1,6 +1,8 @@
 // Adds, replaces and removes nodes.
 #include "lib/operations/provision/stages.hpp"
+#include "lib/operations/vms/resource.hpp"
 
+#include <twinsite/base/text.hpp>
 #include <twinsite/config/topology_file.hpp>
 #include <twinsite/operations/kept_hosts.hpp>
 #include <twinsite/operations/live.hpp>
@@ -70,6 +72,22 @@ deploy::Step node_purge(const Environment& env, const std::string& name, const c
             {{"crm_node", "--force", "--remove", name}, {}, std::chrono::minutes(2)}};
 }
 
+Status revoke_trust(Environment& env, const std::vector<std::string>& names) {
+    for (const std::string& name : names) {
+        if (const Status ended = env.remote.may_answer(name)
+                                     ? end_trust_on(env, name)
+                                     : fail(ErrorKind::unreachable, name + " does not answer");
+            !ended) {
+            env.reporter.warning(fmt::format(
+                "warning: {} has lost its access, but still lets the other nodes log in ({})", name,
+                ended.error().message));
+        }
+    }
+    const site::Topology topology = TRY(load_topology(env));
+    const Plan revocation = TRY(plan_trust(env, topology));
+    return run_steps(env, revocation);
+}
+
 Result<Plan> plan_departure(Environment& env, const site::Topology& topology,
                             const std::vector<std::string>& names) {
     for (const std::string& name : names) {
@@ -125,6 +143,7 @@ Result<Plan> plan(Environment& env, const AddNodesRequest& request) {
             edits.push_back(setting({"nodes", node.name}, config::to_text(node)));
         }
     }
+    env.awaited.insert(request.nodes.begin(), request.nodes.end());
     return plan_rollout(env, {.addition = keeping_hosts(env, in_sequence(std::move(edits)))});
 }
 
@@ -141,7 +160,8 @@ Result<Plan> plan(Environment& env, const ReplaceNodeRequest& request) {
                             entry.lun->name, request.name));
         }
     }
-    return plan_rollout(env, {request.use_disks});
+    env.awaited.insert(request.name);
+    return plan_rollout(env, {.use_disks = request.use_disks, .is_recovery = true});
 }
 
 Result<Plan> plan(Environment& env, const RemoveNodesRequest& request) {
@@ -154,6 +174,19 @@ Result<Plan> plan(Environment& env, const RemoveNodesRequest& request) {
     for (const std::string& name : request.names) {
         // Until Corosync was reloaded, its node list brought the node back as a lost one.
         add_commands(result, env, {node_purge(env, name, "the membership caches")});
+    }
+    const site::Backlogs backlogs = read_backlogs(env);
+    if (std::ranges::any_of(request.names, [&](const auto& n) { return backlogs.contains(n); })) {
+        const auto forget = [names = request.names](site::Xml& cib) {
+            std::ranges::for_each(names, [&](const auto& n) { site::set_backlog(cib, n, {}); });
+            return Status();
+        };
+        result.add({.name = "forget what the removed nodes have missed",
+                    .run = [&env, forget] { return edit_cib(env, forget); }});
+    }
+    if (topology.policy.ssh_trust) {
+        result.add({.name = "revoke the ssh keys of " + join(request.names, ", "),
+                    .run = [&env, names = request.names] { return revoke_trust(env, names); }});
     }
     return result;
 }

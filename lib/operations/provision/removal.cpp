@@ -10,6 +10,7 @@
 #include <twinsite/operations/disks/unused.hpp>
 #include <twinsite/operations/exports.hpp>
 #include <twinsite/operations/kept_hosts.hpp>
+#include <twinsite/operations/locks.hpp>
 
 #include <fmt/format.h>
 
@@ -43,6 +44,9 @@ Result<Plan> plan_data_deletion(Environment& env, const std::shared_ptr<site::To
     std::erase_if(data,
                   [](const NamedDisk& each) { return each.lun->is_grant_volume(*each.volume); });
     TRY(prove_unused(env, *topology, data));
+    for (const NamedDisk& disk : data) {
+        TRY(check_not_importing(env, *topology, name_of(disk)));
+    }
     if (!request.delete_data) {
         return Plan();
     }
@@ -52,10 +56,23 @@ Result<Plan> plan_data_deletion(Environment& env, const std::shared_ptr<site::To
         std::ranges::move(deploy::deletion_steps(*topology, *disk.volume),
                           std::back_inserter(commands));
     }
-    const auto erase = [&env, topology, disks, data, commands]() -> Status {
+    site::Backlogs later;
+    for (const std::string& node : absent_nodes(env)) {
+        for (const NamedDisk& disk : disks) {
+            for (const site::Replica& replica : disk.volume->replicas) {
+                if (replica.node == node) {
+                    later[node].deleted.insert(replica.disk);
+                    later[node].luns.insert(disk.lun->name);
+                }
+            }
+        }
+    }
+    std::erase_if(commands, [&](const deploy::Step& each) { return later.contains(each.node); });
+    const auto erase = [&env, topology, disks, data, commands, later]() -> Status {
         TRY(prove_unused(env, *topology, data)); // minutes may have passed
         TRY(prove_ours(env, disks));
         TRY(remove_backup_bases(env, disks));
+        TRY(record_backlogs(env, *topology, later));
         return Machines(env, *topology).take(commands);
     };
     return Plan{{{.node = env.node,
@@ -94,6 +111,7 @@ Status detach_volume(Environment& env, site::Topology topology, const NamedDisk&
     Machines machines(env, topology);
     TRY(machines.collect_files());
     machines.look(Machines::Scope::storage);
+    TRY(machines.record_absence());
     const auto copies = TRY(running_copies(machines, lun));
     for (const deploy::Step& command : deploy::leaving_steps(lun, *disk.volume, copies)) {
         Status done; // the target may need a moment to close the device
@@ -205,11 +223,23 @@ Result<Plan> plan(Environment& env, const RemoveLunRequest& request) {
                                        : bad_request("there is no LUN " + request.name);
     }
     Plan clean_up;
-    for (const std::string& member : lun->members()) {
+    const std::string file = fmt::format("/etc/drbd.d/{}.res", lun->name);
+    const auto present = present_nodes(env, lun->members());
+    if (present != lun->members()) {
+        // Another LUN may get its port and devices, and DRBD would then reject all files.
+        site::Backlog missed{.deleted = {file}};
+        for (const site::Lun& each : topology->luns) {
+            missed.luns.insert(each.name);
+        }
+        clean_up.add(
+            {.name = "record the removal for the nodes that are down",
+             .run = [&env, topology, missed] { return record_missed(env, *topology, missed); }});
+    }
+    for (const std::string& member : present) {
         add_commands(clean_up, env,
                      {{member,
                        "remove the DRBD configuration of " + lun->name,
-                       {{"rm", "-f", "--", fmt::format("/etc/drbd.d/{}.res", lun->name)}, {}}}});
+                       {{"rm", "-f", "--", file}, {}}}});
     }
     std::vector<NamedDisk> disks;
     disks.reserve(lun->volumes.size());

@@ -18,6 +18,18 @@ Result<std::vector<std::string>> preview_distribution(Machines& machines);
 /// Whatever would prevent that is the plan's refusal.
 Plan plan_distribution(Environment& env, const EditedTopology& target, PendingFiles pending = {});
 
+/// Names the absent nodes, once for each operation.
+void report_absence(const Machines& machines);
+/// For an operation that is also meant for nodes on which only the cluster is stopped.
+void await_reachable_nodes(Environment& env, const site::Topology& topology);
+/// A step for each node with a backlog that MACHINES has reached. The files are written before.
+Plan plan_catch_up(Environment& env, const Machines& machines);
+/// The step that lets all members log in to all nodes, or ends that, as the policy says; none if
+/// nothing is to be done.
+Result<Plan> plan_trust(Environment& env, const site::Topology& topology);
+/// Withdraws from NODE, which is no longer in the topology, its key and its trust in the others.
+Status end_trust_on(Environment& env, const std::string& node);
+
 /// Whether an unfinished run of this request has changed the topology. DONE: it shows that change.
 inline bool is_continued(const Environment& env, bool done) {
     return done && (env.checkpoint.resumed || topology_committed(env));
@@ -28,6 +40,8 @@ struct Rollout {
     Edit addition{}; ///< none: the whole topology is deployed, and every check is shown
     std::vector<site::VmDomain> later_vms{}; ///< the hosts must also suit these
     Plan tests{};                            ///< run once the topology is applied
+    std::string new_lun{};                   ///< one that ADDITION creates
+    bool is_recovery = false;                ///< the VMs' existing faults do not prevent it
 };
 struct NodesPlan {
     Plan plan;

@@ -10,6 +10,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <nlohmann/json.hpp>
 
 namespace twinsite::operations {
 
@@ -57,6 +58,13 @@ Status plan_corosync_reload(Machines& machines, std::vector<deploy::Step>& steps
     if (const auto all = machines.all_reachable(); !all) {
         return fail(all.error().in("corosync.conf has changed, so all nodes must be reachable"));
     }
+    // It could not rejoin with the old file, and a reload would undo the votes of a "go-live".
+    if (!machines.absent().empty()) {
+        return fail(ErrorKind::conflict,
+                    fmt::format("corosync.conf has changed, so {} must be repaired, replaced or "
+                                "removed first",
+                                *machines.absent().begin()));
+    }
     const auto old = machines.reports().at(env.node).sample_cluster
                          ? ""
                          : read_file(env.path(deploy::corosync_file)).value_or("");
@@ -101,8 +109,22 @@ Result<std::vector<deploy::Step>> plan_reloads(Machines& machines, bool volumes_
 
 } // namespace
 
+void report_absence(const Machines& machines) {
+    Environment& env = machines.env();
+    if (machines.absent().empty() || std::exchange(env.absence_reported, true)) {
+        return;
+    }
+    env.reporter.result("absent_nodes", machines.absent());
+    env.reporter.warning(
+        fmt::format("notice: these nodes are down, and catch up when they return: {}",
+                    fmt::join(machines.absent(), ", ")));
+}
+
 Result<std::vector<std::string>> preview_distribution(Machines& machines) {
     TRY(machines.check_files().map([](const deploy::Succession&) {}));
+    TRY(check_not_partitioned(machines.env()));
+    TRY(machines.all_reachable());
+    report_absence(machines);
     auto details = file_writes(machines);
     if (machines.cluster_runs()) {
         const auto reloads = TRY(plan_reloads(machines, true));
@@ -158,13 +180,16 @@ Result<Locks> locks(Environment& /*env*/, const SyncRequest& /*request*/) {
 Result<Plan> plan(Environment& env, const SyncRequest& request) {
     const auto topology = std::make_shared<site::Topology>(TRY(load_topology(env)));
     const auto machines = std::make_shared<Machines>(env, *topology);
+    await_reachable_nodes(env, *topology);
     TRY(or_bad_request(machines->collect_files()));
     machines->look(Machines::Scope::storage);
+    report_absence(*machines);
     for (const auto& [node, why] : machines->silent()) {
         env.reporter.warning(fmt::format("{}: {}", node, why));
         env.findings_remain = true;
     }
-    const auto conflicts = TRY(machines->check_files(request.force)).conflicts;
+    const deploy::Succession succession = TRY(machines->check_files(request.force));
+    const auto& conflicts = succession.conflicts;
     for (const std::string& conflict : conflicts) {
         env.reporter.warning("warning: " + conflict);
     }
@@ -179,6 +204,11 @@ Result<Plan> plan(Environment& env, const SyncRequest& request) {
                     }});
     }
     add_commands(result, env, TRY(plan_reloads(*machines)));
+    if (result.steps.empty() && !succession.edited.empty() && !machines->absent().empty()) {
+        result.add({.name = "record the edits for the nodes that are down",
+                    .run = [topology, machines] { return machines->write_files(); }});
+    }
+    result.append(plan_catch_up(env, *machines));
     if (result.steps.empty()) {
         env.reporter.note("All reachable nodes have the same files.");
         result.add(

@@ -117,6 +117,7 @@ Step definition_step(Environment& env, const VmDesign& design, const Edit& add_v
             const site::Topology& topology = design.storage.topology;
             TRY(driver_of(topology, each.name).mark_partial(env, topology, each.name, false));
         }
+        TRY(record_missed(env, design.storage.topology, {.vms = {design.guest.vm.name}}));
         deploy::Errand request;
         for (const auto& [path, content] : design.files) {
             request.write.push_back({path, content, 0600, {}, deploy::Origin::copied});

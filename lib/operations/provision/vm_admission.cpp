@@ -3,6 +3,7 @@
 
 #include <twinsite/base/text.hpp>
 #include <twinsite/config/topology_file.hpp>
+#include <twinsite/operations/absence.hpp>
 #include <twinsite/site/check.hpp>
 #include <twinsite/site/hardware_edit.hpp>
 
@@ -82,12 +83,14 @@ Status check_with_libvirt(Environment& env, Session& host, VmChange& change) {
 } // namespace
 
 Status admit_domain(Environment& env, const site::Topology& after, VmChange& change) {
-    // A node that missed the change would start the old VM after its return.
+    // A node that is not known to be down could start the old VM at any time.
     if (const auto answers = ask_all(env, after.nodes, {}); !answers) {
-        return fail(answers.error().in("all nodes must be reachable to change a VM"));
+        return fail(
+            answers.error().in("all nodes must be reachable, or known to be down, to change a VM"));
     }
     std::vector<site::Node> hosts;
-    std::ranges::copy_if(after.nodes, std::back_inserter(hosts), &site::Node::compute);
+    std::ranges::copy_if(present_nodes(env, after.nodes), std::back_inserter(hosts),
+                         &site::Node::compute);
     for (const std::string& bridge : change.bridges) {
         TRY(check_bridge_everywhere(env, hosts, bridge));
     }

@@ -5,6 +5,7 @@
 
 #include <twinsite/base/text.hpp>
 #include <twinsite/domain/references.hpp>
+#include <twinsite/operations/absence.hpp>
 #include <twinsite/operations/disks/unused.hpp>
 #include <twinsite/operations/domains.hpp>
 #include <twinsite/site/disk_move.hpp>
@@ -58,7 +59,8 @@ Status delete_vm_snapshots(Environment& env, const std::string& vm) {
     Storage storage(env, topology);
     const Snapshots snapshots = TRY(storage.list("vm:" + vm));
     TRY(storage.remove(snapshots));
-    return storage.all_answered();
+    TRY(storage.nodes().all_reached_unless_down());
+    return record_missed(env, topology, {.deleted = {"vm:" + vm}});
 }
 
 Status delete_vm_disk(Environment& env, const std::string& name) {
@@ -72,8 +74,9 @@ Status delete_vm_disk(Environment& env, const std::string& name) {
 
 Status delete_vm_files(Environment& env, std::vector<std::string> argv) {
     const site::Topology topology = TRY(load_topology(env));
+    TRY(record_missed(env, topology, {.deleted = {argv.begin(), argv.end()}}));
     argv.insert(argv.begin(), {"rm", "-f", "--"});
-    for (const site::Node& node : topology.nodes) {
+    for (const site::Node& node : present_nodes(env, topology.nodes)) {
         TRY(env.remote.run_ok(node.name, {argv, {}}).map([](const std::string&) {}));
     }
     return {};

@@ -6,6 +6,7 @@
 #include <twinsite/base/text.hpp>
 #include <twinsite/domain/source.hpp>
 #include <twinsite/firmware/record.hpp>
+#include <twinsite/operations/absence.hpp>
 #include <twinsite/operations/disks/guests.hpp>
 #include <twinsite/operations/live.hpp>
 #include <twinsite/site/datastore.hpp>
@@ -46,12 +47,34 @@ Status design_vm_disk(Environment& env, VmDesign& design, const std::string& nam
     return {};
 }
 
+/// A site without a LUN of its own may be serving those of a site that is down.
+Result<std::string> lun_for_site(Environment& env, const site::Topology& topology,
+                                 const std::string& site) {
+    auto own = lun_for_new_volumes(topology, site, site);
+    if (own || std::ranges::count(topology.sites, site) == 0) {
+        return own;
+    }
+    const site::NodeNames& absent = absent_nodes(env);
+    for (const std::string& other : topology.sites) {
+        auto name = lun_for_new_volumes(topology, other, site);
+        if (name && std::ranges::none_of(topology.lun(*name)->replicas(), [&](const auto& replica) {
+                return topology.node(replica.node)->site == other && !absent.contains(replica.node);
+            })) {
+            env.reporter.note(fmt::format("{} has no LUN of its own, so the VM uses {}, and fails "
+                                          "back with it to {}.",
+                                          site, *name, other));
+            return name;
+        }
+    }
+    return own;
+}
+
 Status design_vm_disks(Environment& env, VmDesign& design, const site::Topology& topology,
                        const AddVmRequest& add) {
     design.storage.topology = topology;
-    std::string first = add.site.empty() ? add.vm.luns.front()
-                                         : TRY(lun_for_new_volumes(topology, add.site, add.site)) +
-                                               "/" + add.vm.name;
+    std::string first = add.site.empty()
+                            ? add.vm.luns.front()
+                            : TRY(lun_for_site(env, topology, add.site)) + "/" + add.vm.name;
     if (add.vm.config.empty() || !add.image.empty() || add.disk_mib > 0) {
         first = with_default_image(topology, first, add.vm.name);
     }

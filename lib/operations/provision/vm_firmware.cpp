@@ -8,6 +8,7 @@
 #include <twinsite/domain/source.hpp>
 #include <twinsite/firmware/record.hpp>
 #include <twinsite/firmware/swtpm.hpp>
+#include <twinsite/operations/absence.hpp>
 #include <twinsite/site/firmware_state.hpp>
 
 #include <fmt/format.h>
@@ -56,7 +57,7 @@ Status import_firmware_state(Environment& env, site::Xml domain, FirmwareDesign&
 Answers probe_firmware_hosts(Environment& env, const site::Topology& topology,
                              const std::vector<std::string>& argv) {
     std::map<std::string, deploy::Errand> requests;
-    for (const site::Node& node : topology.nodes) {
+    for (const site::Node& node : present_nodes(env, topology.nodes)) {
         if (node.compute) {
             requests[node.name].run = {argv, {}};
         }

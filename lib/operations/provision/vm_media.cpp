@@ -3,6 +3,7 @@
 #include "lib/operations/storage/driver.hpp"
 
 #include <twinsite/base/text.hpp>
+#include <twinsite/operations/absence.hpp>
 #include <twinsite/operations/disks/guests.hpp>
 #include <twinsite/operations/domains.hpp>
 #include <twinsite/site/datastore.hpp>
@@ -104,6 +105,17 @@ Status check_iso_space(Environment& env, const std::string& host, std::int64_t b
     return {};
 }
 
+/// The file names of the copies that DOMAIN refers to.
+std::set<std::string> copied_isos(const site::Xml& domain) {
+    std::set<std::string> names;
+    for (const site::HardwareItem& item : site::hardware_of({}, domain)) {
+        if (const auto at = item.value.rfind(iso_prefix); at != std::string::npos) {
+            names.insert(item.value.substr(at, item.value.find('"', at) - at));
+        }
+    }
+    return names;
+}
+
 /// The copy gets its name only once it is complete and durable.
 Status copy_iso(Environment& env, const IsoImage& image, const std::string& node) {
     Session host = TRY(env.remote.open_session(node));
@@ -156,7 +168,7 @@ void use_in_place(IsoImage& image, const site::Topology& topology,
 Result<Plan> plan_iso_copies(Environment& env, const site::Topology& topology,
                              const std::vector<IsoImage>& images) {
     Plan result;
-    for (const site::Node& node : topology.nodes) {
+    for (const site::Node& node : present_nodes(env, topology.nodes)) {
         std::int64_t bytes = 0;
         for (const IsoImage& image : images) {
             if (!node.compute || !image.path.starts_with(iso_directory) ||
@@ -175,6 +187,21 @@ Result<Plan> plan_iso_copies(Environment& env, const site::Topology& topology,
     return result;
 }
 
+Result<Plan> plan_missing_iso_copies(Environment& env, const site::Topology& topology,
+                                     const site::Xml& domain) {
+    std::vector<IsoImage> images;
+    for (const std::string& name : copied_isos(domain)) {
+        const std::string path = iso_directory + name;
+        for (const site::Node& node : topology.nodes) {
+            if (node.compute && !TRY(env.remote.run(node.name, {{"test", "-f", path}, {}})).ok()) {
+                images.push_back(TRY(inspect_iso(env, path)));
+                break;
+            }
+        }
+    }
+    return images.empty() ? Plan() : plan_iso_copies(env, topology, images);
+}
+
 Status remove_unused_isos(Environment& env, const site::Topology& topology, const site::Xml& live) {
     VmDomains domains = read_vm_domains(topology);
     if (!domains.unreadable.empty()) {
@@ -183,11 +210,7 @@ Status remove_unused_isos(Environment& env, const site::Topology& topology, cons
     domains.readable.push_back({{}, live});
     std::set<std::string> used;
     for (const site::VmDomain& each : domains.readable) {
-        for (const site::HardwareItem& item : site::hardware_of({}, each.domain)) {
-            if (const auto at = item.value.rfind(iso_prefix); at != std::string::npos) {
-                used.insert(item.value.substr(at, item.value.find('"', at) - at));
-            }
-        }
+        used.merge(copied_isos(each.domain));
     }
     std::vector<std::string> argv{"find", iso_directory, "-maxdepth",
                                   "1",    "-name",       fmt::format("{}*", iso_prefix)};
@@ -195,7 +218,7 @@ Status remove_unused_isos(Environment& env, const site::Topology& topology, cons
         argv.insert(argv.end(), {"!", "-name", name});
     }
     argv.emplace_back("-delete");
-    for (const site::Node& node : topology.nodes) {
+    for (const site::Node& node : present_nodes(env, topology.nodes)) {
         if (node.compute) {
             TRY(env.remote.run_ok(node.name, {argv, {}}).map([](const std::string&) {}));
         }

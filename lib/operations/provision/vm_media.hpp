@@ -22,6 +22,10 @@ void use_in_place(IsoImage& image, const site::Topology& topology,
 Result<Plan> plan_iso_copies(Environment& env, const site::Topology& topology,
                              const std::vector<IsoImage>& images);
 
+/// The same for the copies that DOMAIN refers to, from those on this host.
+Result<Plan> plan_missing_iso_copies(Environment& env, const site::Topology& topology,
+                                     const site::Xml& domain);
+
 /// Deletes the copies that neither a domain XML nor the running domain LIVE refers to.
 Status remove_unused_isos(Environment& env, const site::Topology& topology, const site::Xml& live);
 

@@ -256,6 +256,7 @@ Status write_changed_domain(Environment& env, const VmChange& change, const std:
     if (TRY(read_file(change.vm.config)) != change.file.text) {
         return fail(ErrorKind::conflict, change.vm.config + " was edited in the meantime");
     }
+    TRY(record_missed(env, change.storage, {.vms = {change.vm.name}}));
     const auto path = std::filesystem::path(change.vm.config).lexically_relative(env.root);
     return deploy::rewrite_with_generation("/" / path, text, env.root);
 }

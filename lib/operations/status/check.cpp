@@ -9,6 +9,7 @@
 #include <twinsite/operations/json.hpp>
 #include <twinsite/operations/local_checks.hpp>
 #include <twinsite/site/check.hpp>
+#include <twinsite/site/present.hpp>
 #include <twinsite/site/storage.hpp>
 
 #include <fmt/format.h>
@@ -176,6 +177,12 @@ Result<CheckReport> check_topology(Environment& env, const CheckRequest& request
     if (request.live) {
         auto status = TRY(read_status(env, topology, true));
         add_new_findings(findings, std::move(status.findings));
+        if (request.rvtools.file.empty()) {
+            report.capacity = site::present_capacity(topology, status.map);
+        }
+        if (env.cluster.acts() && topology.node(env.node) != nullptr) {
+            add_findings(findings, check_logins(env, topology));
+        }
         add_findings(findings, check_mirrors_here(env, topology));
         if (topology.policy.isolation == site::Isolation::majority) {
             add_new_findings(findings, check_sbd_here(topology, env.node, env.root));

@@ -1,9 +1,12 @@
 // `status --follow`: polls only what is cheap, and reads the full status after a change.
+#include "lib/operations/status/resync.hpp"
+
 #include <twinsite/base/text.hpp>
 #include <twinsite/config/topology_file.hpp>
 #include <twinsite/operations/inspection.hpp>
 #include <twinsite/operations/listings.hpp>
 #include <twinsite/operations/path_states.hpp>
+#include <twinsite/site/present.hpp>
 
 #include <fmt/format.h>
 
@@ -20,34 +23,6 @@ constexpr Milliseconds feed_heartbeat_interval{2000};
 /// For the votes, the links, storage paths and resyncs, which do not change the CIB.
 constexpr Milliseconds feed_probe_interval{5000};
 constexpr Milliseconds feed_refresh_interval{30'000};
-
-using ResyncPercent = std::map<std::string, std::int64_t>; ///< by LUN
-
-/// EVENTS is the output of "drbdsetup events2 --now --statistics".
-ResyncPercent resync_percent_in(std::string_view events) {
-    std::map<std::string, std::int64_t> size_kib;
-    std::map<std::string, std::int64_t> left_kib;
-    for (const std::string_view line : lines(events)) {
-        std::map<std::string, std::string> fields;
-        for (const std::string& word : split(line)) {
-            fields[word.substr(0, word.find(':'))] = word.substr(word.find(':') + 1);
-        }
-        const auto kib = [&](const char* name) {
-            return parse_integer(fields[name], 0, std::int64_t{1} << 44).value_or(0);
-        };
-        size_kib[fields["name"]] += kib("size");
-        if (fields["replication"].find("Sync") != std::string::npos) {
-            left_kib[fields["name"]] += kib("out-of-sync");
-        }
-    }
-    ResyncPercent percent;
-    for (const auto& [lun, left] : left_kib) {
-        if (const std::int64_t size = size_kib[lun]; size > 0) {
-            percent[lun] = 100 * std::max<std::int64_t>(size - left, 0) / size;
-        }
-    }
-    return percent;
-}
 
 /// Unprivileged users may be given the feed.
 std::string without_url_password(std::string url) {
@@ -99,7 +74,7 @@ public:
         for (Json& lun : document["luns"]) {
             if (const auto found = resyncs_.find(lun["name"].get<std::string>());
                 found != resyncs_.end() && !resync_requests_.empty()) {
-                lun["resync_percent"] = found->second;
+                lun["resync_percent"] = found->second.percent();
             }
         }
         return document;
@@ -121,10 +96,11 @@ private:
         }
         topology_ = *std::move(loaded.topology);
         modified_ = modified;
+        capacity_inputs_.clear();
         constants_ = {{"node", env_.node},
                       {"isolation", site::to_string(topology_.policy.isolation)},
                       {"backup_to", without_url_password(topology_.backup.to)},
-                      {"capacity", to_json(CheckReport{{}, site::capacity(topology_)})["capacity"]},
+
                       {"pdus", Json::array()}};
         for (const site::Pdu& pdu : topology_.pdus) {
             constants_["pdus"].push_back({{"name", pdu.name}, {"site", pdu.site}});
@@ -168,12 +144,24 @@ private:
             return;
         }
         query_ = std::async(std::launch::async, [&remote = env_.remote, asked = resync_requests_] {
-            ResyncPercent all;
-            for (const auto& [node, answer] : remote.ask_each(asked, 3 * feed_probe_interval)) {
-                all.merge(resync_percent_in(answer ? answer->output.out : ""));
-            }
-            return all;
+            return read_resyncs(remote, asked, 3 * feed_probe_interval);
         });
+    }
+
+    /// Computed again only when a node or a replica changes its state.
+    const Json& capacity_for(const site::SiteMap& map) {
+        std::string inputs;
+        for (const site::NodeEntry& node : map.nodes) {
+            inputs += fmt::format("{} {};", node.state, site::lun_lost_with(map, node.node->name));
+        }
+        for (const std::string& name : map.sites) {
+            inputs += site::lun_lost_with(map, name) + ";";
+        }
+        if (std::exchange(capacity_inputs_, inputs) != inputs) {
+            capacity_ =
+                to_json(CheckReport{{}, site::present_capacity(topology_, map)})["capacity"];
+        }
+        return capacity_;
     }
 
     Status refresh() {
@@ -181,22 +169,13 @@ private:
         const site::SiteMap& map = report.map;
         document_ = to_json(report);
         document_.update(constants_);
+        document_["capacity"] = capacity_for(map);
         document_["time"] = map.now;
         document_["witness"] = without_url_password(map.witness);
         add_listed_members(document_["nodes"], map, map.nodes);
         add_listed_members(document_["luns"], map, map.luns);
         add_listed_members(document_["vms"], map, map.vms);
-        resync_requests_.clear();
-        for (const site::LunEntry& lun : map.luns) {
-            for (const site::CopyEntry& copy : lun.copies) {
-                if (env_.cluster.acts() && !lun.promoted_on.empty() && copy.running &&
-                    copy.state != site::CopyState::good && copy.node != lun.promoted_on) {
-                    resync_requests_[lun.promoted_on].run = {
-                        .argv = {"drbdsetup", "events2", "--now", "--statistics", "all"},
-                        .input = {}};
-                }
-            }
-        }
+        resync_requests_ = resync_queries(env_, map);
         next_refresh_ = env_.deadline(feed_refresh_interval);
         return {};
     }
@@ -205,14 +184,16 @@ private:
     site::Topology topology_;
     std::optional<std::filesystem::file_time_type> modified_;
     Json constants_; ///< the members that depend only on the topology
+    Json capacity_;
+    std::string capacity_inputs_;
     Json document_;
     std::string votes_;
     std::string seen_; ///< the revision and the votes of DOCUMENT_
     Deadline next_probe_{env_.clock.now()};
     Deadline next_refresh_{env_.clock.now()};
     std::map<std::string, deploy::Errand> resync_requests_;
-    ResyncPercent resyncs_;
-    std::future<ResyncPercent> query_;
+    Resyncs resyncs_;
+    std::future<Resyncs> query_;
 };
 
 } // namespace

@@ -2,6 +2,7 @@
 
 #include <twinsite/base/text.hpp>
 #include <twinsite/deploy/lvm.hpp>
+#include <twinsite/operations/absence.hpp>
 #include <twinsite/operations/listings.hpp>
 #include <twinsite/site/domain.hpp>
 #include <twinsite/site/paths.hpp>
@@ -80,7 +81,7 @@ NodeOutputs query_storage_nodes(Environment& env, const site::Topology& topology
         }
     }
     NodeOutputs outputs;
-    for (const auto& [node, answer] : env.remote.ask_each(requests, std::chrono::seconds(40))) {
+    for (const auto& [node, answer] : ask_each_briefly(env, requests, std::chrono::seconds(40))) {
         outputs[node] = answer.and_then([](const deploy::Answer& each) {
             return each.output.ok() ? Result<std::string>(each.output.out)
                                     : fail(ErrorKind::protocol, each.output.error_text());

@@ -3,6 +3,7 @@
 #include <twinsite/base/file.hpp>
 #include <twinsite/base/format_version.hpp>
 #include <twinsite/base/text.hpp>
+#include <twinsite/operations/absence.hpp>
 #include <twinsite/operations/disks/guests.hpp>
 #include <twinsite/operations/listings.hpp>
 #include <twinsite/operations/load_history.hpp>
@@ -189,7 +190,7 @@ Result<Json> vm_load_history(Environment& env, const std::string& name) {
     }
     Json document{{"vm", name}, {"hours", Json::array()}, {"unreachable", Json::array()}};
     site::History all;
-    for (const auto& [node, answer] : env.remote.ask_each(requests, seconds(60))) {
+    for (const auto& [node, answer] : ask_each_briefly(env, requests, seconds(60))) {
         if (answer && answer->output.ok()) {
             site::add(all, site::parse_history(TRY(skip_version_line(
                                answer->output.out, "the load history of " + node))));
@@ -220,7 +221,7 @@ Result<site::Load> collect_load(Environment& env, const site::Topology& topology
         requests[node.name].run = {.argv = {"twinsite", "load-history"}, .input = {}};
     }
     site::History all;
-    for (const auto& [node, answer] : env.remote.ask_each(requests, seconds(60))) {
+    for (const auto& [node, answer] : ask_each_briefly(env, requests, seconds(60))) {
         if (!answer) {
             return fail(answer.error().in(node));
         }

@@ -1,3 +1,4 @@
+#include "lib/operations/core/takeover.hpp"
 #include "lib/operations/status/survey.hpp"
 #include "lib/operations/vms/lease.hpp"
 #include "lib/operations/vms/migration_states.hpp"
@@ -13,6 +14,7 @@
 #include <twinsite/operations/path_states.hpp>
 #include <twinsite/operations/runner.hpp>
 #include <twinsite/site/ids.hpp>
+#include <twinsite/site/present.hpp>
 #include <twinsite/site/reboot_stay.hpp>
 #include <twinsite/site/self_fencing.hpp>
 #include <twinsite/site/storage.hpp>
@@ -82,6 +84,12 @@ Json map_luns_json(const site::SiteMap& map) {
         }
         if (lun.datastore_percent) {
             luns.back()["datastore_used_percent"] = *lun.datastore_percent;
+        }
+        if (lun.resync_percent) {
+            luns.back()["resync_percent"] = *lun.resync_percent;
+        }
+        if (lun.resync_seconds_left) {
+            luns.back()["resync_seconds_left"] = *lun.resync_seconds_left;
         }
         if (lun.behind_kib) {
             luns.back()["behind_kib"] = *lun.behind_kib;
@@ -170,6 +178,10 @@ site::Finding unfinished_finding(const UnfinishedOperation& operation, const std
 
 void add_unfinished_findings(Environment& env, const site::Topology& topology,
                              StatusReport& report) {
+    for (const UnfinishedOperation& each : orphaned_operations(env)) {
+        report.findings.push_back(unfinished_finding(each, env.node));
+        report.findings.back().problem += fmt::format(", when {} went down", each.node);
+    }
     const auto operations = report.all_nodes && topology.node(env.node) != nullptr
                                 ? unfinished_operations(env, topology)
                                 : unfinished_operations(env);
@@ -294,10 +306,28 @@ void add_manual_resource_findings(Environment& env, const site::Topology& topolo
     std::ranges::move(survey->not_compared, std::back_inserter(report.not_compared));
 }
 
+/// Pacemaker keeps the last failure until a cleanup. It is shown for a day, to be seen after a
+/// night.
+void forget_repaired_failures(site::ClusterSnapshot& snapshot) {
+    constexpr std::int64_t shown_for_s = 86'400;
+    for (auto& entry : snapshot.state.resources) {
+        site::ResourceState& resource = entry.second;
+        const bool works = !resource.failed && (resource.disabled || !resource.running.empty());
+        std::erase_if(resource.failures, [&](const site::FailedAction& each) {
+            // A failed start keeps the resource away from that node.
+            return works && !each.current && each.action != "start" && each.time > 0 &&
+                   snapshot.now - each.time > shown_for_s;
+        });
+    }
+}
+
 site::ClusterSnapshot snapshot_of(Environment& env, const site::Topology& topology, Live live) {
     site::ClusterSnapshot snapshot{.cib = std::move(live.cib),
                                    .state = std::move(live.state),
                                    .now = env.unix_time_ms() / 1000};
+    if (env.cluster.acts()) { // a saved CIB has no present
+        forget_repaired_failures(snapshot);
+    }
     if (auto votes = env.cluster.quorum()) {
         snapshot.quorum = *std::move(votes);
     }
@@ -359,6 +389,7 @@ Result<StatusReport> read_status(Environment& env, const site::Topology& topolog
     explain_reboot_stays(snapshot, report);
     add_unfinished_findings(env, topology, report);
     site::sort_findings(report.findings);
+    site::lead_with_causes(topology, report.map, report.findings);
     return report;
 }
 

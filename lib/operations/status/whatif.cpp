@@ -8,6 +8,7 @@
 #include <twinsite/operations/whatif.hpp>
 #include <twinsite/site/check.hpp>
 #include <twinsite/site/ids.hpp>
+#include <twinsite/site/present.hpp>
 
 #include <fmt/format.h>
 
@@ -93,14 +94,29 @@ Status add_simulated_vm(site::Topology& topology, const std::string& text) {
     return {};
 }
 
-/// FAILURE for Pacemaker, as one of the living nodes sees it.
-cluster::Event scheduler_event(const site::Topology& topology, const site::Failure& failure) {
+/// The first site that has a node outside of DOWN.
+std::string observing_site(const site::Topology& topology, const site::Failure& down) {
+    const auto found = std::ranges::find_if(topology.sites, [&](const std::string& name) {
+        return std::ranges::any_of(topology.nodes, [&](const site::Node& node) {
+            return node.site == name && !down.nodes.contains(node.name);
+        });
+    });
+    return found == topology.sites.end() ? topology.sites.front() : *found;
+}
+
+/// FAILURE for Pacemaker, as one of the living nodes sees it. It includes what has failed BEFORE.
+cluster::Event scheduler_event(const site::Topology& topology, const site::Failure& failure,
+                               const site::Failure& before = {}) {
     cluster::Event event;
     std::string_view observer;
+    const std::string own_site = observing_site(topology, before);
     for (const site::Node& node : topology.nodes) {
+        if (before.nodes.contains(node.name)) {
+            continue;
+        }
         if (failure.nodes.contains(node.name) || failure.sites.contains(node.site)) {
             event.failed_nodes.push_back(node.name);
-        } else if (failure.link && node.site != topology.sites.front()) {
+        } else if (failure.link && node.site != own_site) {
             event.lost_nodes.push_back(node.name);
         } else if (observer.empty()) {
             observer = node.name;
@@ -241,9 +257,13 @@ Result<site::Failure> failure_for_scheduler(const site::Topology& topology,
 }
 
 Result<LiveWhatIfReport> run_scheduler(Environment& env, const site::Topology& topology,
-                                       const site::Failure& failure, Live live,
+                                       const site::Failure& added, Live live,
                                        const site::ResourceAliases& aliases = {}) {
-    cluster::Event event = scheduler_event(topology, failure);
+    const auto votes = env.cluster.quorum();
+    const auto quorum = votes ? std::optional(*votes) : std::nullopt;
+    const site::Failure before = site::with_present_failures(topology, live.state, quorum, {});
+    const site::Failure failure = site::with_present_failures(topology, live.state, quorum, added);
+    cluster::Event event = scheduler_event(topology, failure, before);
     for (auto& [node, mirror] : event.failed_mirrors) {
         mirror = aliases.to_actual(mirror);
     }
@@ -253,7 +273,7 @@ Result<LiveWhatIfReport> run_scheduler(Environment& env, const site::Topology& t
     aliases.to_usual(live.state);
     aliases.to_usual(movements);
     movements = site::with_restart_policies(topology, live.state, std::move(movements), dead);
-    LiveWhatIfReport report{.seen_from = failure.link ? topology.sites.front() : "",
+    LiveWhatIfReport report{.seen_from = failure.link ? observing_site(topology, before) : "",
                             .movements = movements,
                             .vms_down = site::vms_down(topology, live.state, movements, dead),
                             .vms_waiting = site::vms_waiting(topology, live.state, movements, dead),
@@ -261,6 +281,7 @@ Result<LiveWhatIfReport> run_scheduler(Environment& env, const site::Topology& t
                             .failed_nodes = event.failed_nodes,
                             .outcome = site::outcome_of(topology, live.state, movements, dead)};
     site::predict_paths(topology, failure, report.outcome);
+    report.needs_go_live = site::what_if(topology, failure).needs_go_live;
     for (site::Movement& movement : report.movements) {
         movement.resource = aliases.to_actual(movement.resource);
     }
@@ -289,9 +310,7 @@ Result<LiveWhatIfReport> simulate_failure(Environment& env, const WhatIfRequest&
     const auto topology = TRY(load_topology(env));
     const auto failure = TRY(failure_for_scheduler(topology, request));
     auto live = TRY(read_cluster(env));
-    auto report = TRY(run_scheduler(env, topology, failure, std::move(live)));
-    report.needs_go_live = site::what_if(topology, failure).needs_go_live;
-    return report;
+    return run_scheduler(env, topology, failure, std::move(live));
 }
 
 Json to_json(const LiveWhatIfReport& report) {

@@ -120,8 +120,8 @@ Result<HostSetup> plan_datastore_hosts(Machines& machines) {
     if (std::ranges::none_of(topology.luns, &site::Lun::is_datastore)) {
         return setup;
     }
-    for (const site::Node& node : topology.nodes) {
-        TRY(check_datastore_packages(machines, node, setup));
+    for (const auto& report : machines.reports()) {
+        TRY(check_datastore_packages(machines, *topology.node(report.first), setup));
     }
     site::ClusterState state;
     if (machines.cluster_runs()) {
@@ -132,7 +132,7 @@ Result<HostSetup> plan_datastore_hosts(Machines& machines) {
         const bool has_mirror = std::ranges::any_of(lun.replicas(), [&](const auto& replica) {
             return deploy::copy_on(machines.reports(), lun, replica.node) != deploy::Copy::none;
         });
-        if (!lun.is_datastore() ||
+        if (!lun.is_datastore() || !machines.left_out(lun).empty() ||
             (has_mirror && state.resource(site::mount_id(lun.name)) != nullptr)) {
             continue;
         }

@@ -105,6 +105,9 @@ public:
 
     /// None if the preflight rejects the disk anyway.
     Result<std::set<std::string>> of(const site::Replica& at) {
+        if (!machines_.reports().contains(at.node)) {
+            return std::set<std::string>();
+        }
         if (!known_.contains(at.node)) {
             TRY(read_existing(at.node));
         }
@@ -193,7 +196,7 @@ Result<HostSetup> plan_multipath_hosts(Machines& machines) {
     }
     std::vector<std::future<Result<HostSetup>>> hosts;
     for (const site::Node& node : machines.topology().nodes) {
-        if (node.compute && !wwids.empty()) {
+        if (node.compute && !wwids.empty() && machines.reports().contains(node.name)) {
             hosts.push_back(std::async(std::launch::async, plan_multipath_host,
                                        std::ref(machines.env()), node.name, std::cref(wwids)));
         }

@@ -5,6 +5,7 @@
 
 #include <twinsite/base/text.hpp>
 #include <twinsite/operations/grants.hpp>
+#include <twinsite/operations/locks.hpp>
 #include <twinsite/site/disk_move.hpp>
 
 #include <fmt/format.h>
@@ -154,9 +155,9 @@ Result<Plan> DiskDriver::plan_contents(Environment& env, const site::Topology& t
                .details = {fmt::format("{}$ qemu-img convert -n {} {}{}", env.node, path,
                                        location(volume),
                                        is_new ? "" : "  # overwrites all data on " + disk.name)},
-               .run = [&env, topology, disk, image, vm] {
-                   return import_into_volume(env, topology, disk, image, vm);
-               }});
+               .run = [&env, topology, disk, image,
+                       vm] { return import_into_volume(env, topology, disk, image, vm); },
+               .only_locks = {"volume:" + disk.name, "import:" + disk.name}});
     return steps;
 }
 
@@ -181,6 +182,7 @@ Status DiskDriver::mark_partial(Environment& env, const site::Topology& topology
 Result<Plan> DiskDriver::plan_use(Environment& env, const site::Topology& topology,
                                   const NamedDisk& disk, const std::string& /*format*/) const {
     const std::string volume = name_of(disk);
+    TRY(check_not_importing(env, topology, volume));
     deploy::Errand request;
     // Earlier releases put the marker beside the file of --topology.
     request.run = {

@@ -1,13 +1,19 @@
 // `vm start`, `vm stop` and `vm restart`.
+#include "lib/operations/core/records.hpp"
+#include "lib/operations/guest/commands.hpp"
 #include "lib/operations/vms/interrupted_guests.hpp"
 #include "lib/operations/vms/lease.hpp"
 #include "lib/operations/vms/resource.hpp"
 
 #include <twinsite/base/vm_conventions.hpp>
+#include <twinsite/config/topology_file.hpp>
+#include <twinsite/operations/absence.hpp>
 #include <twinsite/operations/disks/guests.hpp>
+#include <twinsite/operations/locks.hpp>
 #include <twinsite/operations/vm_control.hpp>
 #include <twinsite/site/assessment.hpp>
 #include <twinsite/site/change.hpp>
+#include <twinsite/site/ids.hpp>
 #include <twinsite/site/marks.hpp>
 
 #include <fmt/format.h>
@@ -161,6 +167,36 @@ Status restart_controlled_vm(Environment& env, const ControlledVm& subject,
     return wait_for_vm_start(env, subject);
 }
 
+std::string shutdown_lock(const std::string& vm) {
+    return "the shutdown of " + vm;
+}
+
+std::string power_off_lock(const std::string& vm) {
+    return "powering off " + vm;
+}
+
+/// The waiting command finishes as soon as its guest is gone. It may be a restart, so the VM is
+/// then stopped in the usual way.
+Status override_shutdown(Environment& env, const StopVmRequest& request) {
+    constexpr Milliseconds shortest_wait = std::chrono::minutes(10);
+    const site::Topology topology = TRY(load_topology(env));
+    const site::Vm& vm = *TRY(find_vm(topology, request.name));
+    const Live live = TRY(read_cluster(env));
+    const site::ResourceState* resource = live.state.resource(site::vm_id(vm.name));
+    for (const site::Instance& each :
+         resource == nullptr ? std::vector<site::Instance>() : resource->running) {
+        const std::string domain = TRY(configured_domain(env, vm, each.node)).child("name")->text;
+        // It fails if the guest has just ended.
+        static_cast<void>(env.remote.run(each.node, {DomainCommands(domain).destroy(), {}}));
+    }
+    env.locked_objects = {"vm:" + vm.name};
+    const HeldLocks held = TRY(await_locks(env, {Locks::Mode::shared, env.locked_objects},
+                                           present_nodes(env, other_node_names(env, topology)),
+                                           std::max(env.options.lock_timeout, shortest_wait)));
+    const Plan rest = TRY(plan(env, request));
+    return run_steps(env, rest);
+}
+
 Result<std::shared_ptr<const ControlledVm>> announce_vm(Environment& env, const std::string& name) {
     auto subject = std::make_shared<const ControlledVm>(TRY(read_controlled_vm(env, name)));
     env.reporter.result("vm", name);
@@ -192,6 +228,11 @@ Result<Plan> plan(Environment& env, const StartVmRequest& request) {
 }
 
 Result<Plan> plan(Environment& env, const StopVmRequest& request) {
+    if (std::ranges::count(env.locked_objects, power_off_lock(request.name)) > 0) {
+        return Plan{{{.name = "power off " + request.name + ", which is shutting down",
+                      .effect = Effect::destructive,
+                      .run = [&env, request] { return override_shutdown(env, request); }}}};
+    }
     const auto subject = TRY(announce_vm(env, request.name));
     const site::ResourceState& resource = subject->resource;
     if (request.restart && (resource.running.empty() || resource.disabled)) {
@@ -223,8 +264,16 @@ Result<Locks> locks(Environment& /*env*/, const StartVmRequest& request) {
     return Locks{Locks::Mode::shared, {"vm:" + request.name}};
 }
 
-Result<Locks> locks(Environment& /*env*/, const StopVmRequest& request) {
-    return Locks{Locks::Mode::shared, {"vm:" + request.name}};
+Result<Locks> locks(Environment& env, const StopVmRequest& request) {
+    Locks needed{Locks::Mode::shared, {"vm:" + request.name}};
+    if (!request.force) {
+        needed.objects.push_back(shutdown_lock(request.name));
+    } else if (const auto loaded = config::load_topology(env.topology_file);
+               !request.restart && loaded && loaded->topology &&
+               is_locked_anywhere(env, *loaded->topology, shutdown_lock(request.name))) {
+        needed = {Locks::Mode::none, {power_off_lock(request.name)}};
+    }
+    return needed;
 }
 
 } // namespace twinsite::operations

@@ -8,6 +8,7 @@
 #include <twinsite/base/file.hpp>
 #include <twinsite/base/json_input.hpp>
 #include <twinsite/base/text.hpp>
+#include <twinsite/operations/absence.hpp>
 #include <twinsite/operations/disks/guests.hpp>
 #include <twinsite/operations/domains.hpp>
 #include <twinsite/operations/locks.hpp>
@@ -273,20 +274,8 @@ Step conversion_step(Environment& env, const ImportJob& job) {
 /// Waits, so that several imports can be started together.
 Result<HeldLocks> lock_cluster_for_import(Environment& env) {
     const site::Topology topology = TRY(load_topology(env));
-    Result<HeldLocks> held;
-    const Milliseconds interval(4000 + system_random() % 2000); // two nodes must not retry in step
-    bool announced = false;
-    static_cast<void>(poll_until(env.clock, env.deadline(import_lock_timeout), interval, [&] {
-        held = acquire_locks(env, Locks(), other_node_names(env, topology));
-        if (held || held.error().kind != ErrorKind::conflict) {
-            return true;
-        }
-        if (!std::exchange(announced, true)) {
-            env.reporter.activity(env.node, "wait for another twinsite command to finish");
-        }
-        return false;
-    }));
-    return held;
+    return await_locks(env, Locks(), present_nodes(env, other_node_names(env, topology)),
+                       import_lock_timeout);
 }
 
 /// Whether this request has put the VM into the topology. Error conflict: something else has.

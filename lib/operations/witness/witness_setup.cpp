@@ -1,6 +1,7 @@
 #include <twinsite/base/text.hpp>
 #include <twinsite/deploy/session.hpp>
 #include <twinsite/deploy/witness.hpp>
+#include <twinsite/operations/absence.hpp>
 #include <twinsite/operations/machines.hpp>
 #include <twinsite/operations/witness_setup.hpp>
 
@@ -112,7 +113,8 @@ Result<Plan> plan_witness(Environment& env, const site::Topology& topology,
     };
     const auto host = TRY(deploy::probe_witness_host(topology, shell).map_error(on_witness));
     std::map<std::string, deploy::FileContents> members;
-    for (const site::Node& node : topology.members()) {
+    const auto present = present_nodes(env, topology.members());
+    for (const site::Node& node : present) {
         const auto on_node = [&](const deploy::Program& program) {
             return env.remote.run(node.name, program);
         };
@@ -130,12 +132,11 @@ Result<Plan> plan_witness(Environment& env, const site::Topology& topology,
                         return deploy::run_on_witness_host(step, shell).map_error(on_witness);
                     }});
     }
-    result.add({.node = env.node,
-                .name = "test the connections to the witness",
-                .effect = Effect::none,
-                .run = [&env, witness, nodes = topology.members()] {
-                    return test_witness(env, witness, nodes);
-                }});
+    result.add(
+        {.node = env.node,
+         .name = "test the connections to the witness",
+         .effect = Effect::none,
+         .run = [&env, witness, nodes = present] { return test_witness(env, witness, nodes); }});
     return result;
 }
 

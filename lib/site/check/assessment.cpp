@@ -1,6 +1,7 @@
 #include "lib/site/check/assessment_parts.hpp"
 #include "lib/site/check/datastores.hpp"
 
+#include <twinsite/site/absence.hpp>
 #include <twinsite/site/backup_schedule.hpp>
 #include <twinsite/site/check.hpp>
 #include <twinsite/site/ids.hpp>
@@ -163,6 +164,7 @@ ClusterAssessment assess(const Topology& topology, const ClusterSnapshot& snapsh
     append(check_infrastructure(state, map));
     append(check_resources(topology, state, map));
     append(check_paths(state, map));
+    append(check_backlogs(snapshot.cib, state));
     check_datastore_state(topology, state, findings);
     append(check_backup_ages(topology, snapshot.cib, map));
     sort_findings(findings);

@@ -6,6 +6,7 @@
 
 #include <twinsite/base/copy_scores.hpp>
 #include <twinsite/base/text.hpp>
+#include <twinsite/site/absence.hpp>
 #include <twinsite/site/ids.hpp>
 #include <twinsite/site/storage.hpp>
 
@@ -190,6 +191,9 @@ private:
     void location(const Xml& constraint, const std::string& id) {
         if (is_mirror_ban(id)) {
             return; // whether it is a leftover only the mirror's state tells: check_bans()
+        }
+        if (id.starts_with(backlog_prefix)) {
+            return; // check_backlogs()
         }
         if (constraint.has("rsc-pattern")) {
             bool understood = true;

@@ -122,7 +122,8 @@ void add_node_history(ResourceState& resource, std::string_view node, const Xml&
                                      .action = printable(last->name),
                                      .reason = recorded_reason(*last),
                                      .degraded = last->degraded(),
-                                     .current = is_latest_result(*last, all, resource.managed)});
+                                     .current = is_latest_result(*last, all, resource.managed),
+                                     .time = last->changed});
     }
 }
 

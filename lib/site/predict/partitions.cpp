@@ -71,7 +71,7 @@ void Partitions::find_quorum() {
                 winner = part;
             }
         }
-        if (votes[winner] > 0) {
+        if (votes[winner] > 0 && failure_.witness_vote) {
             ++votes[winner];
         }
     }

@@ -2,6 +2,7 @@
 
 #include <twinsite/base/markup.hpp>
 #include <twinsite/site/paths.hpp>
+#include <twinsite/site/present.hpp>
 
 #include <fmt/format.h>
 
@@ -284,13 +285,13 @@ nav{margin:.4rem 0 .8rem}nav a{color:var(--home1);display:inline-block;padding:.
 namespace {
 
 std::int64_t room_of(const NodeEntry& node) {
-    return node.node->compute ? std::max<std::int64_t>(0, node.node->usable_mib()) : 0;
+    return is_available(node) ? std::max<std::int64_t>(0, node.node->usable_mib()) : 0;
 }
 
 std::int64_t memory_of_vms(const SiteMap& map, std::string_view home) {
     std::int64_t sum = 0;
     for (const VmEntry& vm : map.vms) {
-        sum += home.empty() || vm.vm->home == home ? vm.vm->memory_mib : 0;
+        sum += home.empty() || present_home(map, vm.vm->home) == home ? vm.vm->memory_mib : 0;
     }
     return sum;
 }
@@ -327,11 +328,15 @@ std::vector<Loss> losses(const SiteMap& map) {
         for (const NodeEntry& node : map.nodes) {
             (node.node->site == site ? here : elsewhere) += room_of(node);
         }
-        all.push_back({site, "", memory_of_vms(map, {}), elsewhere});
+        // Memory is of no use to VMs that would lose their last replica.
+        const auto usable = [&](const std::string& lost, std::int64_t room) {
+            return lun_lost_with(map, lost).empty() ? room : 0;
+        };
+        all.push_back({site, "", memory_of_vms(map, {}), usable(site, elsewhere)});
         for (const NodeEntry& node : map.nodes) {
             if (node.node->site == site && room_of(node) > 0) {
-                all.push_back(
-                    {site, node.node->name, memory_of_vms(map, site), here - room_of(node)});
+                all.push_back({site, node.node->name, memory_of_vms(map, site),
+                               usable(node.node->name, here - room_of(node))});
             }
         }
     }

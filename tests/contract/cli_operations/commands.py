@@ -173,7 +173,7 @@ def state() -> list[str]:
 def while_locked(row: Row) -> tuple[int, Any]:
     with open("/nodes/rz2-a/twinsite/topology.json.lock" if row.command != "history" else f"{TOPOLOGY}.lock", "w") as lock:
         fcntl.flock(lock, fcntl.LOCK_EX)
-        return as_json(f"{row.command} {row.arguments} --yes")
+        return as_json(f"{row.command} {row.arguments} --yes --lock-timeout 0")
 
 
 def check(row: Row) -> None:

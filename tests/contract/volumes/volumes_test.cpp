@@ -182,7 +182,7 @@ TEST_F(VolumeCommands, what_has_changed_the_topology_goes_on_when_it_is_run_agai
 TEST_F(VolumeCommands, a_refused_addition_leaves_the_topology_as_it_was) {
     const std::string said = run(R"(
         cp /etc/twinsite/topology.json /before
-        flock /etc/twinsite/topology.json.lock twinsite $add
+        flock /etc/twinsite/topology.json.lock twinsite $add --lock-timeout 0
         touch /unreachable; twinsite $add
         cmp /before /etc/twinsite/topology.json && ! ls -d /run/twinsite-preview*)");
     EXPECT_THAT(said, HasSubstr("another twinsite command is changing the cluster"));

@@ -89,7 +89,7 @@ TEST_F(TwoNewHosts, a_command_yields_to_another_nodes_lock_but_not_to_its_own) {
     const std::string output = run(R"sh(
         init
         lock=/proc/$(cat /tmp/host-b)/root/etc/twinsite/topology.json.lock
-        (umask 077; flock "$lock" twinsite sync --yes) || echo "locked: $?"
+        (umask 077; flock "$lock" twinsite sync --yes --lock-timeout 0) || echo "locked: $?"
         on_b umount /etc/twinsite # now both hosts have the same directory
         twinsite sync --yes
     )sh");

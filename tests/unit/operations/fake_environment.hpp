@@ -20,6 +20,7 @@ public:
     std::optional<Error> error; ///< of read() and change()
     bool running = false;       ///< false: like a CIB file, so nothing is waited for
     Result<site::Quorum> votes = fail(ErrorKind::unreachable, "Corosync is not running");
+    site::Arbiter arbitration;
     int changes = 0;
     std::function<site::ClusterState(const site::Xml&)> interpret;         ///< default: STATE
     std::function<std::vector<site::Movement>(const site::Xml&)> schedule; ///< default: nothing
@@ -29,7 +30,7 @@ public:
     Status change(const site::Xml& before, const site::Xml& after) override;
     Result<site::ClusterState> state_in(const site::Xml& of) override;
     Result<std::vector<site::Movement>> simulate(const site::Xml& of) override;
-    site::Arbiter arbiter() override { return {}; }
+    site::Arbiter arbiter() override { return arbitration; }
     Result<site::Quorum> quorum() override { return votes; }
     Status expect_votes(unsigned expected) override;
     Status confirm_to_witness(const std::string& /*node*/) override { return {}; }

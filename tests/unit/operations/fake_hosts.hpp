@@ -147,8 +147,9 @@ private:
         for (const std::string& name : questions.mirrors) {
             using enum deploy::Copy;
             const auto disks = named_in(node, "/etc/drbd.d/" + name + ".res", "/dev/vg0/");
-            const auto metadata =
-                disks.empty() ? Metadata::none : host.disks.at(*disks.begin()).metadata;
+            const auto metadata = disks.empty() || !host.disks.contains(*disks.begin())
+                                      ? Metadata::none
+                                      : host.disks.at(*disks.begin()).metadata;
             report.mirrors.push_back(
                 {name, disks.empty()
                            ? not_configured
@@ -188,7 +189,7 @@ private:
             }
         } else if (argv[1] == "adjust") {
             host.devices[name] = named_in(node, file, "/dev/drbd");
-        } else if (argv[1] == "resize") {
+        } else if (std::ranges::count(argv, "resize") > 0) {
             mirror_mib_ = extended_mib_;
         }
         for (const std::string& disk : named_in(node, file, "/dev/vg0/")) {
@@ -210,6 +211,7 @@ private:
             output.out = drbdadm(node, argv);
         } else if (name == "drbdmeta") {
             host.disks.at(argv[3]).metadata = Metadata::used;
+            output.out = last == "dump-md" ? "metadata of " + argv[3] : "";
         } else if (name == "lvcreate") {
             const Disk disk{std::stol(after(argv, "--size"))};
             output.exit_code =
@@ -226,8 +228,9 @@ private:
         } else if (name == "test" || name == "corosync-cmapctl") {
             output.exit_code = exists(on(node, last)) || host.disks.contains(last) ? 0 : 1;
         } else if (name == "rm") {
-            remove(on(node, last));
-            host.files.erase(on(node, last));
+            remove_all(on(node, last));
+            std::erase_if(host.files,
+                          [](const auto& file) { return !std::filesystem::exists(file); });
         } else if (name == "systemctl" && last == "pacemaker") {
             host.member = argv[1] == "enable";
             set_member(node, true);

@@ -13,4 +13,7 @@ namespace twinsite::operations {
 Result<std::int64_t> grow_mirror(Machines& machines, const site::Topology& topology,
                                  const NamedDisk& disk);
 
+/// What would prevent that now.
+Status check_mirror_growth(Machines& machines, const NamedDisk& disk);
+
 } // namespace twinsite::operations

@@ -13,7 +13,9 @@ namespace twinsite::operations {
 class NewDisks {
 public:
     /// MACHINES and TOPOLOGY outlive it. NAMED: the NODE:DEVICE arguments of --use-disk.
-    NewDisks(Machines& machines, const site::Topology& topology, std::set<std::string> named);
+    /// NEW_LUN may begin with one replica, because the other cannot have data.
+    NewDisks(Machines& machines, const site::Topology& topology, std::set<std::string> named,
+             std::string new_lun = {});
 
     /// Comes first, and changes nothing. Error conflict: space is short, or a disk holds data.
     Status check();
@@ -32,14 +34,21 @@ private:
     /// The nodes' reports, in which only the disks that are known to be all zeros are blank.
     [[nodiscard]] deploy::Reports proven_reports() const;
 
+    [[nodiscard]] Result<std::vector<deploy::Step>> joining(const deploy::Reports& proven) const;
+
     Machines& machines_;
     const site::Topology& topology_;
     std::set<std::string> named_;
+    std::string new_lun_;
+    const site::Lun* alone_ = nullptr; ///< that LUN, if it does begin so
     std::vector<deploy::DiskPreparation> disks_;
     std::set<std::pair<std::string, std::string>> zeroed_; ///< node and device, after prepare()
     std::vector<deploy::Step> pool_steps_;
     std::vector<deploy::Step> filter_steps_;
     bool joins_ = false;
 };
+
+/// What hides the guests' data on the disks of NODE from its LVM and udev.
+Result<std::vector<deploy::Step>> steps_to_hide_disks(Machines& machines, const std::string& node);
 
 } // namespace twinsite::operations

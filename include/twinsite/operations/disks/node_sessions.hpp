@@ -21,8 +21,13 @@ public:
     /// The error of the first node that could not be reached.
     [[nodiscard]] Status all_reached() const;
 
+    Status all_reached_unless_down();
+
 private:
+    bool is_down(const std::string& node);
+
     Environment& env_;
+    std::optional<std::set<std::string>> down_;
     std::map<std::string, Result<Session>> sessions_;
 };
 

@@ -1,0 +1,114 @@
+#include <twinsite/site/present.hpp>
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+namespace twinsite::site {
+
+namespace {
+
+bool is_usable_copy(const CopyEntry& copy) {
+    return copy.running && copy.state == CopyState::good;
+}
+
+std::string_view site_of_node(const SiteMap& map, std::string_view name) {
+    const auto found = std::ranges::find_if(
+        map.nodes, [&](const NodeEntry& each) { return each.node->name == name; });
+    return found == map.nodes.end() ? std::string_view() : found->node->site;
+}
+
+/// `go-live` lowers the expected votes until the confirmed nodes return.
+void confirm_discounted_nodes(const Topology& topology, const ClusterState& state,
+                              const std::optional<Quorum>& quorum, Failure& failure) {
+    const std::vector<Node> members = topology.members();
+    std::vector<std::string> missing;
+    for (const Node& node : members) {
+        if (!is_member(state, node.name)) {
+            missing.push_back(node.name);
+        }
+    }
+    const std::size_t all = members.size() + (topology.witness.empty() ? 0 : 1);
+    const bool was_lowered = state.quorate && 2 * (all - missing.size()) <= all;
+    const std::size_t discounted = quorum ? all - std::min<std::size_t>(all, quorum->expected_votes)
+                                          : (was_lowered ? missing.size() : 0);
+    missing.resize(std::min(missing.size(), discounted));
+    failure.confirmed_nodes.insert(missing.begin(), missing.end());
+}
+
+} // namespace
+
+Failure with_present_failures(const Topology& topology, const ClusterState& state,
+                              const std::optional<Quorum>& quorum, Failure failure) {
+    for (const Node& node : topology.nodes) {
+        if (!is_member(state, node.name)) {
+            failure.nodes.insert(node.name);
+        }
+    }
+    confirm_discounted_nodes(topology, state, quorum, failure);
+    failure.witness_vote = topology.witness.empty() || !quorum || quorum->witness;
+    return failure;
+}
+
+bool is_available(const NodeEntry& node) {
+    return node.node->compute && node.state == "online";
+}
+
+std::string present_home(const SiteMap& map, const std::string& home) {
+    const auto has_host = [&](const std::string& site) {
+        return std::ranges::any_of(map.nodes, [&](const NodeEntry& node) {
+            return node.node->site == site && is_available(node);
+        });
+    };
+    const auto other = std::ranges::find_if(map.sites, has_host);
+    return has_host(home) || other == map.sites.end() ? home : *other;
+}
+
+std::string lun_lost_with(const SiteMap& map, std::string_view lost) {
+    const auto is_lost = [&](const std::string& node) {
+        return node == lost || site_of_node(map, node) == lost;
+    };
+    for (const LunEntry& lun : map.luns) {
+        const bool has_vms = std::ranges::any_of(map.vms, [&](const VmEntry& vm) {
+            return !vm.disabled && std::ranges::count(vm.vm->luns, lun.lun->name) > 0;
+        });
+        const bool survives = std::ranges::any_of(lun.copies, [&](const CopyEntry& copy) {
+            return is_usable_copy(copy) && !is_lost(copy.node);
+        });
+        if (has_vms && !lun.promoted_on.empty() && is_lost(lun.promoted_on) && !survives) {
+            return lun.lun->name;
+        }
+    }
+    return {};
+}
+
+CapacityReport present_capacity(const Topology& topology, const SiteMap& map) {
+    Topology present = topology;
+    for (const NodeEntry& entry : map.nodes) {
+        std::ranges::find(present.nodes, entry.node->name, &Node::name)->compute =
+            is_available(entry);
+    }
+    if (std::ranges::none_of(present.nodes, &Node::compute)) {
+        return {};
+    }
+    for (Lun& lun : present.luns) {
+        lun.home = present_home(map, lun.home);
+    }
+    for (Vm& vm : present.vms) {
+        vm.home = present_home(map, vm.home);
+        if (const Node* host = present.node(vm.host); host != nullptr && !host->compute) {
+            vm.host.clear();
+        }
+    }
+    CapacityReport report = capacity(present);
+    for (LossReport& loss : report.losses) {
+        if (const std::string lun = lun_lost_with(map, loss.name); !lun.empty()) {
+            loss.verdict = LossVerdict::does_not_fit;
+            loss.packing = Packing::impossible;
+            loss.reason = fmt::format("{} has no other usable replica", lun);
+        }
+    }
+    return report;
+}
+
+} // namespace twinsite::site
