@@ -117,9 +117,12 @@ void add_internal_commands(Command& root) {
         return Exit::fine;
     };
 
+    Command& catch_up = root.command("catch-up", "");
+    auto& returned = catch_up.runs<operations::CatchUpRequest>().node;
+    catch_up.options = {{"NODE", &returned, "A node that has missed changes", true}};
     root.command("await-nodes", "").action = [](Context& context) {
         // The service is started again while it is needed, and then with an upgraded program.
-        context.env.options.lock_timeout = std::chrono::minutes(10);
+
         operations::await_outdated_nodes(context.env, std::chrono::hours(1));
         return Exit::fine;
     };

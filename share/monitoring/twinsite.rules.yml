@@ -116,7 +116,9 @@ groups:
           summary: "LUN {{ $labels.lun }} is not promoted in its home site"
           description: '"twinsite status" shows the reason. Manual failback requires an operator.'
       - alert: TwinsiteNoRoom
-        expr: min by (lost, kind) (ha_cluster_twinsite_headroom_mib) < 0
+        expr: |
+          min by (lost, kind) (ha_cluster_twinsite_headroom_mib) < 0
+          unless on () ha_cluster_twinsite_finding{code=~"node-standby|maintenance-mode"}
         for: 30m
         labels: { severity: warning }
         annotations:

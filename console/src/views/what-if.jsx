@@ -68,7 +68,7 @@ export function WhatIf({ status }) {
     // Pacemaker's scheduler sees only one side of a partition, and assumes that fencing succeeds.
     // The model behind the other predictions assumes a healthy cluster.
     const degraded = isDegraded(status);
-    const live = admin && failures.every(failure => failure.startsWith("node:") || (degraded && !failure.startsWith("pdu:")));
+    const live = admin && failures.every(failure => (degraded ? /^(node:|site:|link$)/ : /^node:/).test(failure));
     const withheld = degraded && !live && failures.length > 0;
     const args = ["whatif", ...failures.map(failure => `--fail=${failure}`), ...(live ? ["--live"] : [])];
     const placement = JSON.stringify([status.nodes, status.vms, status.luns.map(lun => lun.copies)]);
@@ -90,7 +90,8 @@ export function WhatIf({ status }) {
                 {answer.error && <Alert tone="bad" title="The simulation failed">{answer.error}</Alert>}
                 {withheld &&
                     <Alert tone="warning" title="No prediction">
-                        A host or a replica is unavailable. From that state, only an administrator can simulate, and no PDU failure.
+                        A host or a replica is unavailable. From that state, an administrator can simulate
+                        the failure of hosts, sites and the link.
                     </Alert>}
                 {!prediction && !answer.error && !withheld &&
                     <Alert tone="info" title={answer.loading ? "Simulating…" : "Select sites, hosts, PDUs or the link"}>

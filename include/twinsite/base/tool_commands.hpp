@@ -1,6 +1,7 @@
 // The command lines of cibadmin and drbdadm. Callers run them locally, on a node or in a session.
 #pragma once
 
+#include <cstdint>
 #include <string>
 #include <vector>
 
@@ -20,6 +21,11 @@ inline std::vector<std::string> remove(const std::string& xpath) {
 /// Reads the XML from standard input. VERB: "--create", "--modify" or "--delete".
 inline std::vector<std::string> edit(const std::string& verb, const std::string& scope) {
     return {"cibadmin", verb, "--scope", scope, "--xml-pipe"};
+}
+
+inline std::vector<std::string> set_admin_epoch(std::int64_t epoch) {
+    return {"cibadmin", "--modify", "--xml-text",
+            "<cib admin_epoch=\"" + std::to_string(epoch) + "\"/>"};
 }
 
 } // namespace twinsite::cibadmin

@@ -16,7 +16,8 @@ Result<Plan> plan(Environment& env, const CatchUpRequest& request);
 /// The outdated nodes that are members again. None if this node is outdated itself.
 std::vector<std::string> returned_nodes(Environment& env);
 
-/// Runs CatchUpRequest for each node that returns, until none is outdated or DURATION has passed.
+/// Runs "twinsite catch-up" for each node that returns, until none is outdated or DURATION has
+/// passed.
 void await_outdated_nodes(Environment& env, Milliseconds duration);
 
 } // namespace twinsite::operations

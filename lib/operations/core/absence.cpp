@@ -1,8 +1,10 @@
 #include "lib/operations/vms/resource.hpp"
 
 #include <twinsite/base/text.hpp>
+#include <twinsite/base/tool_commands.hpp>
 #include <twinsite/operations/absence.hpp>
 #include <twinsite/site/ids.hpp>
+#include <twinsite/site/site_map.hpp>
 
 #include <fmt/format.h>
 
@@ -41,6 +43,14 @@ Status check_nothing_runs(const site::ClusterState& state, const std::string& no
         }
     }
     return {};
+}
+
+/// When nodes rejoin, Pacemaker keeps the CIB with the highest admin_epoch, and otherwise the one
+/// with more changes, which could be that of nodes that have been running on their own.
+Status make_cib_prevail(Environment& env) {
+    const site::Xml cib = TRY(env.cluster.read());
+    const std::int64_t epoch = parse_integer(cib.get("admin_epoch"), 0, INT32_MAX - 1).value_or(0);
+    return run_cluster_tool(env, cibadmin::set_admin_epoch(epoch + 1));
 }
 
 void raise_catch_up_flags(Environment& env, const site::Topology& topology,
@@ -112,14 +122,11 @@ Answers ask_each_briefly(Environment& env, std::map<std::string, deploy::Errand>
 
 Status check_not_partitioned(Environment& env) {
     const auto cib = env.cluster.read();
-    const auto beyond = cib && site::is_arbitrated(*cib) ? env.cluster.arbiter().beyond
-                                                         : std::vector<std::string>();
-    return beyond.empty()
-               ? Status()
-               : fail(ErrorKind::conflict,
-                      fmt::format("the cluster is partitioned, and continues on {} as well; repair "
-                                  "the network first",
-                                  join(beyond, ", ")));
+    if (!cib || !site::is_arbitrated(*cib)) {
+        return {};
+    }
+    const auto why = site::change_may_be_lost(env.cluster.arbiter(), {});
+    return why ? fail(ErrorKind::conflict, *why) : Status();
 }
 
 site::Backlogs read_backlogs(Environment& env) {
@@ -138,6 +145,12 @@ Status check_not_outdated(Environment& env) {
 
 Status record_backlogs(Environment& env, const site::Topology& topology,
                        const site::Backlogs& missed) {
+    const site::Backlogs known = missed.empty() ? missed : read_backlogs(env);
+    if (env.cluster.acts() && std::ranges::any_of(missed, [&](const auto& each) {
+            return !known.contains(each.first);
+        })) {
+        TRY(make_cib_prevail(env));
+    }
     site::Backlogs all;
     const auto add = [&](site::Xml& cib) -> Status {
         const site::Backlogs before = all = site::backlogs_in(cib);

@@ -65,7 +65,8 @@ Result<HeldLocks> await_locks(Environment& env, const Locks& locks,
             gives_up || !announced ? lock_holders(env, locks, other_nodes) : "";
         if (gives_up) {
             return fail(ErrorKind::conflict,
-                        held.error().message + (holders.empty() ? "" : ". It is " + holders));
+                        held.error().message +
+                            (holders.empty() ? "" : ". The lock is held by " + holders));
         }
         if (!announced) {
             env.reporter.warning(

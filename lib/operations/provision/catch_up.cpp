@@ -64,12 +64,13 @@ private:
         TRY(delete_leftovers()); // first, because their names may have been reused
         TRY(copy_files());
         // The mirrors next: redundancy must not wait for an ISO image.
-        for (const std::string& lun : std::set(backlog_.luns)) {
+        const std::set<std::string> luns = backlog_.luns;
+        for (const std::string& lun : luns) {
             if (note_failure(update_replica(*topology_.lun(lun)))) {
                 backlog_.luns.erase(lun);
             }
         }
-        TRY(store(backlog_));
+        TRY(luns == backlog_.luns ? Status() : store(backlog_));
         TRY(set_up_host());
         for (const std::string& vm : std::set(backlog_.vms)) {
             if (note_failure(update_vm(**find_vm(topology_, vm)))) {
@@ -110,14 +111,12 @@ private:
         return machines_.take(steps);
     }
 
-    /// Each is forgotten at once, so that a repeated run does not delete its successor.
+    /// They are forgotten before anything is created, so that a retry spares their successors.
     Status delete_leftovers() {
-        while (!backlog_.deleted.empty()) {
-            TRY(delete_leftover(*backlog_.deleted.begin()));
-            backlog_.deleted.erase(backlog_.deleted.begin());
-            TRY(store(backlog_));
+        for (const std::string& item : backlog_.deleted) {
+            TRY(delete_leftover(item));
         }
-        return {};
+        return std::exchange(backlog_.deleted, {}).empty() ? Status() : store(backlog_);
     }
 
     Status copy_files() {

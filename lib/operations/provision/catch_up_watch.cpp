@@ -1,14 +1,19 @@
 // twinsite-catch-up.service, which runs on the current members while a node has a backlog.
 #include <twinsite/base/file.hpp>
+#include <twinsite/base/text.hpp>
 #include <twinsite/operations/absence.hpp>
 #include <twinsite/operations/catch_up.hpp>
-#include <twinsite/operations/runner.hpp>
+#include <twinsite/operations/disks/guests.hpp>
+#include <twinsite/operations/live.hpp>
+
+#include <algorithm>
 
 namespace twinsite::operations {
 
 namespace {
 
 constexpr Milliseconds return_poll_interval{2000};
+constexpr Milliseconds longest_catch_up = std::chrono::hours(6);
 constexpr Milliseconds first_catch_up_retry{10'000};
 constexpr Milliseconds last_catch_up_retry = std::chrono::minutes(10);
 
@@ -27,14 +32,34 @@ bool lower_catch_up_flag(Environment& env) {
     return has_nothing_to_do(env) || !replace_file(env.path(catch_up_flag), "");
 }
 
+/// All current members see a return at once, and would keep each other from getting the lock.
+Milliseconds turn_of_this_member(Environment& env) {
+    const auto live = read_cluster(env);
+    if (!live) {
+        return {};
+    }
+    const site::Backlogs backlogs = site::backlogs_in(live->cib);
+    const auto goes_first = [&](const site::NodeState& node) {
+        return node.name < env.node && node.online && !backlogs.contains(node.name);
+    };
+    return std::min<std::int64_t>(std::ranges::count_if(live->state.nodes, goes_first), 3) *
+           first_catch_up_retry;
+}
+
 bool update_returned_nodes(Environment& env, const std::vector<std::string>& nodes) {
+    if (!nodes.empty()) {
+        env.clock.pause(turn_of_this_member(env));
+    }
     bool complete = true;
     for (const std::string& node : nodes) {
-        const Outcome outcome = run(env, make_operation("sync", CatchUpRequest{node}));
-        if (outcome.error) {
-            env.reporter.warning(outcome.error->message);
-            complete = false;
+        const auto done =
+            env.commands.run({{own_program(), "catch-up", "--yes", "--", node}, {}, {}},
+                             env.deadline(longest_catch_up));
+        for (const std::string& line :
+             split(done ? done->out + done->err : done.error().message, "\n")) {
+            env.reporter.warning(line);
         }
+        complete = complete && done && done->ok();
     }
     return complete;
 }
@@ -42,7 +67,7 @@ bool update_returned_nodes(Environment& env, const std::vector<std::string>& nod
 } // namespace
 
 void await_outdated_nodes(Environment& env, Milliseconds duration) {
-    env.options.yes = true;
+
     Milliseconds delay = first_catch_up_retry;
     std::optional<Deadline> retry;
     std::string seen;

@@ -140,16 +140,17 @@ private:
             return "Start its hosts one at a time; they catch up automatically. For a host with "
                    "new disks, run \"twinsite node replace NODE\".";
         }
+        std::vector<std::string> names;
         std::vector<std::string> hosts;
         for (const NodeEntry* entry : nodes_) {
             const std::string outlets = outlets_of(*entry->node);
-            hosts.push_back(entry->node->name + (outlets.empty() ? "" : " (" + outlets + ")"));
+            names.push_back(entry->node->name);
+            hosts.push_back(names.back() + (outlets.empty() ? "" : " (" + outlets + ")"));
         }
-        const auto other =
-            std::ranges::find_if(map_.sites, [&](const auto& site) { return site != site_; });
         return fmt::format("After a network partition, repair the link. Otherwise verify that the "
-                           "power is off for {}: \"twinsite go-live {}\" shows what would be lost.",
-                           join(hosts, ", "), other == map_.sites.end() ? "SITE" : *other);
+                           "power is off for {}: \"twinsite go-live --without {}\" shows what "
+                           "would be lost.",
+                           join(hosts, ", "), join(names, ","));
     }
 
     const Topology& topology_;

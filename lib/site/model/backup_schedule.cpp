@@ -46,8 +46,10 @@ bool may_record_backup(const Topology& topology, const ClusterState& state) {
                    !seen->unclean;
         });
     };
+    const bool rest_is_down =
+        state.quorate && std::ranges::none_of(state.nodes, &NodeState::unclean);
     return topology.policy.isolation == Isolation::keep_home
-               ? std::ranges::all_of(topology.sites, is_present)
+               ? rest_is_down || std::ranges::all_of(topology.sites, is_present)
                : state.quorate;
 }
 

@@ -1,8 +1,8 @@
 #include "lib/site/status/site_map_parts.hpp"
 
 #include <twinsite/base/markup.hpp>
+#include <twinsite/site/availability.hpp>
 #include <twinsite/site/paths.hpp>
-#include <twinsite/site/present.hpp>
 
 #include <fmt/format.h>
 

@@ -4,6 +4,7 @@ import copy
 import itertools
 import json
 import os
+import re
 import subprocess
 import unittest
 from typing import Any
@@ -29,20 +30,26 @@ def predict(cluster: Cluster, failure: str) -> Any:
     return json.loads(subprocess.run(words, env={**os.environ, "CIB_file": str(CIB)}, stdout=subprocess.PIPE, timeout=60).stdout)
 
 
-def after(cluster: Cluster, *nodes: str, quorum: bool = True) -> Cluster:
+def after(cluster: Cluster, *nodes: str) -> Cluster:
+    """With quorum, which for a whole site takes a `go-live`."""
     cluster = copy.deepcopy(cluster)
-    events = [f"--quorum={str(quorum).lower()}", *(f"--node-fail={node}" for node in nodes)]
-    if quorum:
-        cluster.rest(*events)
-    else:
-        cluster.transition(*events)
+    cluster.rest(*(f"--node-fail={node}" for node in nodes))
     return cluster
 
 
+def survivors(cluster: Cluster, node: str, quorum: bool) -> dict[str, str]:
+    """The VMs that run after Pacemaker's reaction. Without quorum, crm_simulate reports its blocked actions as an error."""
+    CIB.write_bytes(ElementTree.tostring(cluster.cib))
+    words = ["crm_simulate", "-x", str(CIB), "-S", f"--quorum={int(quorum)}", f"--node-fail={node}"]
+    output = subprocess.run(words, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, timeout=60).stdout
+    started = re.findall(r"\* vm_(\w+)\s.*Started (\S+)", output.split("Revised Cluster Status")[1])
+    return {vm: host for vm, host in started if host != node}
+
+
 class Pairs(unittest.TestCase):
-    def compare(self, present: Cluster, lost: list[str], failure: str, quorum: bool) -> None:
-        actual = {vm: host for vm, host in after(present, *lost, quorum=quorum).vms().items() if host not in lost}
-        predicted = predict(present, failure)
+    def compare(self, present: Cluster, lost: str, quorum: bool) -> None:
+        actual = survivors(present, lost, quorum)
+        predicted = predict(present, f"node:{lost}")
         self.assertEqual(predicted["quorum_lost"], not quorum)
         self.assertEqual(set(present.vms()) - set(actual), set(predicted["vms_down"]))
         self.assertEqual({vm["vm"]: vm["to"][:3] for vm in predicted["vms"] if vm["to"]},
@@ -56,14 +63,14 @@ class Pairs(unittest.TestCase):
                 present = after(cluster, first)
                 for _, second in seconds:
                     with self.subTest(policy=policy, first=first, second=second):
-                        self.compare(present, [second], f"node:{second}", quorum)
+                        self.compare(present, second, quorum)
 
     def test_the_other_site_and_the_link_after_a_site_failover(self) -> None:
         present = after(healthy(), "rz1-a", "rz1-b")
         self.assertEqual(set(predict(present, "site:rz2")["vms_down"]), set(present.topology["vms"]))
         self.assertEqual(predict(present, "link")["vms_down"], [])
         self.assertFalse(predict(present, "link")["quorum_lost"])
-        self.compare(present, ["rz2-b"], "node:rz2-b", False)
+        self.compare(present, "rz2-b", False)
 
     def test_a_backlog_bans_only_its_vm(self) -> None:
         cluster = healthy()

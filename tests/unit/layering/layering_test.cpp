@@ -72,7 +72,8 @@ const std::map<std::string_view, Names> site_folders{
 /// The public headers of each of these folders: include/twinsite/site has them side by side.
 const std::map<std::string_view, Names> site_headers{
     {"model",
-     {"action_history",
+     {"absence",
+      "action_history",
       "backup_schedule",
       "cib_values",
       "corosync_text",
@@ -102,8 +103,9 @@ const std::map<std::string_view, Names> site_headers{
       "xml"}},
     {"render", {"render"}},
     {"predict", {"capacity", "what_if"}},
-    {"status", {"paths", "reboot_stay", "site_map", "vm_list"}},
-    {"check", {"assessment", "check", "domain_check", "placement_rules", "self_fencing"}},
+    {"status", {"availability", "paths", "reboot_stay", "site_map", "vm_list"}},
+    {"check",
+     {"assessment", "check", "domain_check", "placement_rules", "present", "self_fencing"}},
     {"change",
      {"addition", "change", "disk_move", "domain_edit", "drain", "go_live", "hardware_edit", "move",
       "power", "preserved", "probe_history", "resolve", "xml_patch"}},

@@ -3,6 +3,7 @@
 
 #include <twinsite/operations/absence.hpp>
 #include <twinsite/operations/catch_up.hpp>
+#include <twinsite/site/backup_schedule.hpp>
 #include <twinsite/site/ids.hpp>
 
 namespace twinsite::operations {
@@ -153,6 +154,24 @@ TEST_F(Absence, an_unfinished_manual_edit_is_not_distributed) {
     EXPECT_THAT(web_on(hosts, "h4"), Not(HasSubstr("half")));
 }
 
+TEST_F(Absence, the_first_backlog_makes_this_cib_prevail) {
+    const Hosts hosts = without_west();
+    hosts->cluster.running = true;
+    hosts->cluster.cib.set("admin_epoch", "4");
+    const auto topology = load_topology(hosts->env).value();
+    ASSERT_TRUE(record_missed(hosts->env, topology));
+    ASSERT_TRUE(record_missed(hosts->env, topology, {.vms = {"web"}}));
+    EXPECT_THAT(hosts->nodes.log, ElementsAre(HasSubstr("<cib admin_epoch=\"5\"/>")));
+}
+
+TEST_F(Absence, backups_are_recorded_once_a_site_is_known_to_be_down) {
+    const Hosts hosts = without_west();
+    const auto topology = load_topology(hosts->env).value();
+    EXPECT_TRUE(site::may_record_backup(topology, hosts->cluster.state));
+    node_in(hosts, "h4").unclean = true;
+    EXPECT_FALSE(site::may_record_backup(topology, hosts->cluster.state));
+}
+
 TEST_F(Absence, an_outdated_node_changes_nothing) {
     const Hosts hosts = running();
     site::set_backlog(hosts->cluster.cib, "h1", site::Backlog());
@@ -195,7 +214,7 @@ TEST_F(Absence, both_sides_of_an_arbitrated_partition_refuse_changes) {
             }
             const std::string before = hosts->state();
             EXPECT_NE(execute(hosts, data), "");
-            EXPECT_THAT(execute(hosts, remove_web), HasSubstr("partitioned"));
+            EXPECT_THAT(execute(hosts, remove_web), HasSubstr("only one side's changes"));
             EXPECT_EQ(hosts->state(), before);
         }
     }

@@ -63,7 +63,7 @@ TEST_F(Present, a_lost_site_is_one_finding_with_the_next_command) {
     const auto findings = status().findings;
     EXPECT_EQ(findings.front().severity, site::Severity::error);
     EXPECT_THAT(findings.front().problem, HasSubstr("VMs last seen there: blau"));
-    EXPECT_THAT(findings.front().remedy, HasSubstr("twinsite go-live rz1"));
+    EXPECT_THAT(findings.front().remedy, HasSubstr("twinsite go-live --without rz2-a,rz2-b"));
     EXPECT_EQ(std::ranges::count(findings, "cluster-waits", &site::Finding::code), 1);
 
     lose("rz2-a");

@@ -107,6 +107,12 @@ TEST_F(Pages, before_the_next_node_leaves_everything_has_to_be_there) {
 }
 
 TEST_F(Pages, the_loss_of_a_host_or_site_is_told_with_its_sums) {
+    EXPECT_THAT(to_html(map_sites(topology, state), {}), HasSubstr("does not fit"))
+        << "red has only one replica";
+    state.resources["mirror_red"].running.push_back({"rz2-a", false});
+    for (NodeState& node : state.nodes) {
+        node.attributes["master-mirror_red"] = "10000";
+    }
     // The example: 256 MiB for VMs on every host, 16 for each of four VMs.
     const std::string page = to_html(map_sites(topology, state), {});
     EXPECT_THAT(page, HasSubstr("<small>64 MiB of VMs, 512 MiB in the other site</small>"));
