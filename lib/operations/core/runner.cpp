@@ -301,8 +301,9 @@ private:
             }
             return;
         }
-        remove_operation_record(env_, operation_.request);
+        // The record last: this takes a while, and a run that is killed must remain repeatable.
         copies_.remove(operation_.request, outcome_.resumed);
+        remove_operation_record(env_, operation_.request);
         if (committed) {
             remove_unfinished_topology_command(env_);
         }

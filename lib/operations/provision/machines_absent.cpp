@@ -77,7 +77,7 @@ Status Machines::record_absence(const std::set<std::string>& changed) {
 
 Result<std::map<std::pair<std::string, std::string>, std::string>>
 Machines::keep_conflicting_files() {
-    const auto conflicts = TRY(deploy::plan_succession(env_.node, files_, reports_)).conflicting;
+    auto conflicts = TRY(deploy::plan_succession(env_.node, files_, reports_)).conflicting;
     for (const auto& conflict : conflicts) {
         const auto& [node, path] = conflict.first;
         std::erase_if(files_.at(node), [&, &kept = path](const deploy::NodeFile& each) {

@@ -16,7 +16,7 @@ using ::testing::HasSubstr;
 
 class Queue : public ::testing::Test {
 protected:
-    static Operation doing(std::string request, std::vector<Step> steps) {
+    static Operation doing(std::string request, const std::vector<Step>& steps) {
         return {std::move(request), [steps](Environment&) { return Plan{steps}; }};
     }
 
