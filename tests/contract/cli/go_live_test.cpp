@@ -98,8 +98,9 @@ TEST_F(GoLive, lifts_our_own_ban_on_the_copy_that_is_left) {
 TEST_F(GoLive, status_names_who_is_missing_and_the_command_that_goes_on_without) {
     const auto status = play(scratch, "0", "twinsite status");
     EXPECT_THAT(status.out, HasSubstr("site rz2 is unreachable")) << status.err;
-    EXPECT_THAT(play(scratch, "0", "twinsite --json status").out,
-                HasSubstr("Missing: rz2-a, rz2-b"));
+    const auto json = play(scratch, "0", "twinsite --json status");
+    EXPECT_THAT(json.out, HasSubstr("Missing: rz2-a, rz2-b"));
+    EXPECT_THAT(json.out, HasSubstr("\"cluster-waits\""));
     EXPECT_THAT(status.out, HasSubstr("rz2-b (outlet 3 of pdu-rz2)"));
     const std::string command = "twinsite go-live --without rz2-a,rz2-b";
     EXPECT_THAT(status.out, HasSubstr("\"" + command + "\""));
