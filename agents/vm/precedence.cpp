@@ -35,11 +35,27 @@ bool migrates_to(const std::vector<Movement>& movements, std::string_view resour
     });
 }
 
+/// When a node joins, a controller rewrites its history with only the last failure and the last
+/// action. Without the start between them, the failure no longer counts as recovered.
+void forget_recovery(site::Xml& history) {
+    const auto is_failure = [](const site::Xml& call) {
+        return call.get("id").ends_with("_last_failure_0");
+    };
+    if (std::ranges::any_of(history.children, is_failure)) {
+        std::erase_if(history.children, [&](const site::Xml& call) {
+            return !is_failure(call) && call.get("operation") != "migrate_to";
+        });
+    }
+}
+
 /// Below ELEMENT, the migrate_to of RESOURCE on SOURCE has just succeeded.
 void record_success(site::Xml& element, std::string_view resource, const std::string& source) {
     if ((element.name == "node_state" && element.get("uname") != source) ||
         (element.name == "lrm_resource" && element.get("id") != resource)) {
         return;
+    }
+    if (element.name == "lrm_resource") {
+        forget_recovery(element);
     }
     if (element.get("operation") == "migrate_to") {
         element.set("call-id", std::to_string(INT32_MAX));

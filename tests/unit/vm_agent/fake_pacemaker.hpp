@@ -152,6 +152,14 @@ private:
         }
         if (words[0] == "crm_simulate") {
             const bool changed = host.last_input.find("changed") != std::string::npos;
+            // As in Pacemaker, a failure is over only if the history has a later start.
+            if (host.last_input.find("asyncmon") != std::string::npos &&
+                host.last_input.find("operation=\"start\"") == std::string::npos) {
+                return {0,
+                        "<result><actions><rsc_action action='recover' resource='vm_rot'/>"
+                        "</actions><status code='0'/></result>",
+                        ""};
+            }
             return {0,
                     fmt::format("<result><actions>{}</actions><status code='0'/></result>",
                                 changed ? replanned : planned),

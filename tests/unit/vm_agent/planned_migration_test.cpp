@@ -226,6 +226,15 @@ TEST_F(PlannedMigrations, a_guest_that_arrives_against_the_new_plan_is_not_resta
     EXPECT_EQ(held().host, "b");
 }
 
+TEST_F(PlannedMigrations, a_recovered_failure_does_not_restart_a_guest_that_has_arrived) {
+    site::Xml& history = node("a").ensure("lrm").ensure("lrm_resources").ensure("lrm_resource");
+    history.add({"lrm_rsc_op", {{"id", "vm_rot_last_failure_0"}, {"operation", "asyncmon"}}, {}});
+    history.add({"lrm_rsc_op", {{"id", "vm_rot_last_0"}, {"operation", "start"}}, {}});
+    host.during_migration = [this] { replan(migration); }; // a node joins
+    expect_kept("arrived on b");
+    EXPECT_EQ(held().host, "b");
+}
+
 TEST_F(PlannedMigrations, an_arrival_is_watched_while_other_actions_delay_migrate_from) {
     host.during_migration = [this] {
         replan(migration);
