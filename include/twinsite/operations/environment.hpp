@@ -79,7 +79,8 @@ struct Checkpoint {
     bool resumed = false;
     std::map<std::string, std::string> values{};
     std::function<Status()> persist{};
-    std::string command{}; ///< identifies the request in the topology's .unfinished file
+    std::string command{};  ///< identifies the request in the topology's .unfinished file
+    bool replanned = false; ///< this run has passed a step with Step::replans
 
     /// "" if it was not saved.
     [[nodiscard]] std::string get(const std::string& key) const;

@@ -16,9 +16,14 @@ Result<HeldLocks> acquire_locks(Environment& env, const Locks& locks,
 /// The same, but waits up to TIMEOUT for other operations, and names them.
 Result<HeldLocks> await_locks(Environment& env, const Locks& locks,
                               const std::vector<std::string>& other_nodes, Milliseconds timeout);
+/// Releases the cluster and the topology of HELD, which was acquired for LOCKS. Returns the other
+/// objects' locks, and removes those objects from LOCKS.
+HeldLocks keep_object_locks(HeldLocks held, Locks& locks);
 /// Whether an operation on any node of TOPOLOGY holds OBJECT. Takes nothing.
 bool is_locked_anywhere(Environment& env, const site::Topology& topology,
                         const std::string& object);
+/// The objects that a long step holds while it copies into the disks NAMES.
+std::vector<std::string> locks_for_filling(const std::vector<std::string>& names);
 /// Error conflict: an image is being imported into the volume NAME.
 Status check_not_importing(Environment& env, const site::Topology& topology,
                            const std::string& name);

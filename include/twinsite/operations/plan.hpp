@@ -28,9 +28,11 @@ struct Step {
     /// May probe again. Owns what it captures, except the Environment, which outlives it.
     std::function<Status()> run;
     bool quiet = false; ///< the operation's notes describe it, so text output need not
-    /// For a long step: the objects that it needs. The operation's own locks are released while it
-    /// runs, and the rest is planned again if the topology has changed by then.
+    /// For a long step: the objects that it needs. The locks of the cluster and the topology are
+    /// released while it runs, and the rest is planned again if the topology has changed by then.
     std::vector<std::string> only_locks{};
+    /// It stands for what cannot be planned yet: the runner locks the cluster and plans again.
+    bool replans = false;
 };
 
 struct Plan {

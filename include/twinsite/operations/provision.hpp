@@ -93,6 +93,7 @@ struct RemoveVmRequest : RemoveRequest {};
 Result<Plan> plan(Environment& env, const RemoveLunRequest& request);
 Result<Plan> plan(Environment& env, const RemoveVolumeRequest& request);
 Result<Plan> plan(Environment& env, const RemoveVmRequest& request);
+Result<Locks> locks(Environment& env, const RemoveVmRequest& request);
 
 /// Paths on this host.
 struct CloudInitFiles {
@@ -143,6 +144,7 @@ struct AddVmRequest {
     std::function<Status(const std::vector<std::string>&)> copy_disks{};
 };
 Result<Plan> plan(Environment& env, const AddVmRequest& request);
+Result<Locks> locks(Environment& env, const AddVmRequest& request);
 
 struct FixVmRequest {
     std::vector<std::string> names;

@@ -11,7 +11,9 @@ from ..layout import STATE
 
 # With the node on which the commands of each are typed.
 STEPS = {
+    "interrupt_command": "rz1-a",
     "destroy_site": "rz2-a",
+    "undo_command": "rz2-b",
     "add_vms": "rz2-b",
     "change_database": "rz2-a",
     "back_up_and_restore": "rz2-a",
@@ -20,6 +22,8 @@ STEPS = {
     "lose_other_site": "rz1-b",
 }
 NEW_VMS = {"new": "rz1/new", "other": "extra/other"}
+HALF = "rz1/half"
+COPIES = "/var/lib/twinsite/operations/others/*/record"
 BACKUPS = "/lab/state/backups"
 GROWN_MIB = 4352  # the mirror's bitmap grows too
 COPIED = "cd /etc/twinsite && sha256sum topology.json vm/*.xml"
@@ -54,6 +58,20 @@ class Events:
     def require_same_files(self, name: str) -> None:
         lab = self.lab
         require(lab.output(COPIED, lab.node(name)) == lab.output(COPIED), f"{name} has other files than {lab.admin.name}")
+
+    def interrupt_command(self) -> None:
+        """As soon as the other members have its record."""
+        lab = self.lab
+        lab.output(f"systemd-run --unit=interrupted twinsite volume add {HALF} --size 16M --yes")
+        wait_for("the copy of its record", lambda: "half" in lab.output(f"cat {COPIES} || true", lab.node("rz2-b")), 180, 0.3)
+        lab.output("systemctl kill --signal=KILL interrupted")
+
+    def undo_command(self) -> None:
+        lab = self.lab
+        require("operation-unfinished" in {each["code"] for each in lab.query("status")["findings"]}, "it is not reported")
+        lab.run("twinsite history --dismiss --yes")
+        lab.run(f"twinsite volume remove {HALF} --confirm {HALF} --delete-data --yes")
+        require("half" not in lab.output("cat /etc/twinsite/topology.json && lvs", lab.node("rz2-a")), "the volume is left")
 
     def destroy_site(self) -> None:
         lab = self.lab
@@ -110,6 +128,7 @@ class Events:
             wait_for("rz1-a to catch up", lambda: "rz1-a" not in self.outdated(), 300, interval=1)
             print(f"\nRESULT rz1-a was current {time.monotonic() - joined:.0f} s after it joined", flush=True)
             self.require_same_files("rz1-a")
+            require("half" not in lab.output("twinsite unfinished && lvs", lab.node("rz1-a")), "the undone command is back")
             lab.run("twinsite status", status=1)
             wait_for("the mirrors to be in sync", lab.hosts.mirrors_in_sync, RECOVERY)
 
@@ -118,7 +137,9 @@ class Events:
         host = lab.node("rz1-b")
         once("new-host", lambda: self.lab_command(["replace", host.name]))
         remote.call(host, "systemctl is-system-running --wait", timeout=300, check=False)
-        # What the runbook's ssh-copy-id does; the lab's hosts have no passwords.
+        lab.run(documented("runbook.md", "ssh-keygen -R").replace("rz1-a", host.name))
+        lab.run(f"ssh-keyscan -t ed25519 {host.name} >>.ssh/known_hosts")
+        # With the line above, what the runbook's ssh-copy-id does; the lab's hosts have no passwords.
         key = documented("runbook.md", "ssh-copy-id -i").split()[2]
         remote.call(host, "cat >>.ssh/authorized_keys", input=lab.output(f"cat {key}.pub") + "\n")
         with lab.uninterrupted():

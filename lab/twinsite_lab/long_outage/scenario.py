@@ -5,7 +5,7 @@ import time
 from collections.abc import Callable
 from pathlib import Path
 
-from .. import instances
+from .. import instances, remote
 from ..features.lab import Lab, once
 from ..layout import CACHE, LabError, current
 from ..life_cycle import cluster
@@ -25,6 +25,9 @@ def add_options(command: argparse.ArgumentParser) -> None:
 
 def quick_start(hosts: Hosts, guest: image.Image) -> None:
     hosts.provide_prerequisites(guest)
+    for node in hosts.layout.nodes.values():  # they share one host key otherwise
+        remote.call(node, "cd /etc/ssh && rm ssh_host_ed25519_key && ssh-keygen -q -t ed25519 -N '' -f ssh_host_ed25519_key")
+    remote.call(hosts.admin, f"ssh-keyscan -t ed25519 {' '.join(hosts.layout.nodes)} >.ssh/known_hosts")
     for command in ("twinsite init", "twinsite deploy", "twinsite vm add"):
         hosts.type(command)
 

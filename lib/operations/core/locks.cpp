@@ -150,6 +150,20 @@ Result<HeldLocks> acquire_locks(Environment& env, const Locks& locks,
     return held;
 }
 
+HeldLocks keep_object_locks(HeldLocks held, Locks& locks) {
+    const std::set objects(locks.objects.begin(), locks.objects.end());
+    HeldLocks kept;
+    auto file = held.end() - std::ssize(objects); // in the order of acquire_locks()
+    for (const std::string& object : objects) {
+        if (object != "topology") {
+            kept.push_back(std::move(*file));
+            std::erase(locks.objects, object);
+        }
+        ++file;
+    }
+    return kept;
+}
+
 bool is_locked_anywhere(Environment& env, const site::Topology& topology,
                         const std::string& object) {
     return is_object_locked(env, object) ||
@@ -157,6 +171,14 @@ bool is_locked_anywhere(Environment& env, const site::Topology& topology,
             !check_remote_locks(env, {Locks::Mode::none, {object}},
                                 present_nodes(env, other_node_names(env, topology)),
                                 deploy::random_hex(32)));
+}
+
+std::vector<std::string> locks_for_filling(const std::vector<std::string>& names) {
+    std::vector<std::string> objects;
+    for (const std::string& name : names) {
+        objects.insert(objects.end(), {"volume:" + name, "import:" + name});
+    }
+    return objects;
 }
 
 Status check_not_importing(Environment& env, const site::Topology& topology,

@@ -201,8 +201,8 @@ Result<std::vector<UnfinishedOperation>> unfinished_operations(Environment& env,
     return all;
 }
 
-Result<Locks> locks(Environment& /*env*/, const DismissRequest& /*request*/) {
-    return Locks{.cluster = Locks::Mode::shared, .objects = {"topology"}, .local_only = true};
+Result<Locks> locks(Environment& env, const DismissRequest& /*request*/) {
+    return Locks{Locks::Mode::shared, {"topology"}, orphaned_operations(env).empty()};
 }
 
 Result<Plan> plan(Environment& env, const DismissRequest& /*request*/) {
@@ -220,13 +220,11 @@ Result<Plan> plan(Environment& env, const DismissRequest& /*request*/) {
         }
     }
     for (const UnfinishedOperation& operation : orphaned_operations(env)) {
-        result.add({.node = env.node,
-                    .name = fmt::format("dismiss {} of {}", request_object(operation.request),
-                                        operation.node),
-                    .run = [&env, operation] {
-                        forget_orphaned_operation(env, operation.request);
-                        return Status();
-                    }});
+        result.add(
+            {.node = env.node,
+             .name =
+                 fmt::format("dismiss {} of {}", request_object(operation.request), operation.node),
+             .run = [&env, operation] { return dismiss_orphaned_operation(env, operation); }});
     }
     result.summary = fmt::format("No interrupted operation is recorded on {}.", env.node);
     return result;

@@ -10,6 +10,7 @@ namespace twinsite::operations {
 /// month's maintenance does not skip the nodes that a forgotten run has completed.
 inline constexpr const char* completed_prefix = "done:";
 
+inline constexpr const char* unfinished_topology_file = "/etc/twinsite/topology.json.unfinished";
 inline constexpr const char* operation_records_directory = "/var/lib/twinsite/operations";
 
 struct OperationRecord {

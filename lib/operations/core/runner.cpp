@@ -104,10 +104,8 @@ private:
         TRY(load_checkpoint());
         TRY(follow_plan());
         while (std::exchange(outdated_plan_, false)) {
-            env_.reporter.note("The topology has changed meanwhile, so the rest is planned again.");
             std::erase_if(outcome_.steps,
                           [](const StepOutcome& each) { return each.state == StepState::planned; });
-            env_.checkpoint.resumed = true;
             TRY(follow_plan());
         }
         return {};
@@ -133,6 +131,9 @@ private:
             StepState& state = outcome_.steps[places[i]].state;
             TRY(step.only_locks.empty() || !recording_ ? execute(step, state)
                                                        : execute_unlocked(step, state));
+            if (step.replans) {
+                TRY(lock_for_new_plan());
+            }
             if (outdated_plan_) {
                 return {};
             }
@@ -143,25 +144,56 @@ private:
         return {};
     }
 
-    /// The step's objects are taken before the others are released, and kept to the end.
+    /// The step's objects are taken before the cluster is released, and kept to the end.
     Status execute_unlocked(const Step& step, StepState& state) {
-        constexpr Milliseconds shortest_wait = std::chrono::hours(1);
-        const Locks own{Locks::Mode::none, step.only_locks};
+        Locks own{Locks::Mode::none, step.only_locks};
+        std::erase_if(own.objects, [this](const std::string& object) {
+            return std::ranges::count(env_.locked_objects, object) > 0;
+        });
         std::ranges::move(TRY(acquire_locks(env_, own, other_nodes_)),
                           std::back_inserter(step_locks_));
         std::ranges::copy(own.objects, std::back_inserter(env_.locked_objects));
         const std::string before = TRY(read_topology_text(env_));
         const bool committed = topology_committed(env_);
-        held_.clear();
-        publish(own);
+        release_cluster();
         TRY(execute(step, state));
-        held_ = TRY(await_locks(env_, locks_, other_nodes_,
-                                std::max(env_.options.lock_timeout, shortest_wait)));
-        publish(locks_);
+        TRY(regain_cluster());
         long_steps_done_.insert(completion_key(step));
         const std::string now = TRY(read_topology_text(env_));
-        outdated_plan_ = now != before;
+        if (now != before) {
+            env_.reporter.note("The topology has changed meanwhile, so the rest is planned again.");
+            outdated_plan_ = env_.checkpoint.resumed = true;
+        }
         return committed && !topology_committed(env_) ? commit_topology(env_, now) : Status();
+    }
+
+    Status lock_for_new_plan() {
+        outdated_plan_ = env_.checkpoint.replanned = true;
+        if (!recording_) {
+            held_.clear();
+            held_ = TRY(lock_topology_file(env_, Locks::Mode::exclusive));
+            return {};
+        }
+        release_cluster();
+        locks_.cluster = Locks::Mode::exclusive;
+        return regain_cluster();
+    }
+
+    void release_cluster() {
+        std::ranges::move(keep_object_locks(std::exchange(held_, {}), locks_),
+                          std::back_inserter(step_locks_));
+        Locks kept{Locks::Mode::none, env_.locked_objects};
+        std::erase(kept.objects, "topology");
+        publish(kept);
+    }
+
+    /// Giving up would waste what may have taken hours.
+    Status regain_cluster() {
+        constexpr Milliseconds shortest_wait = std::chrono::hours(6);
+        held_ = TRY(await_locks(env_, locks_, other_nodes_,
+                                std::max(env_.options.lock_timeout, shortest_wait)));
+        publish({locks_.cluster, env_.locked_objects});
+        return {};
     }
 
     void publish(const Locks& locks) const {
@@ -269,7 +301,7 @@ private:
             const bool more = std::ranges::any_of(outcome_.steps, [](const StepOutcome& each) {
                 return each.state == StepState::planned && each.step.effect != Effect::none;
             });
-            outcome_.applied = done && !more ? std::optional(true) : std::nullopt;
+            outcome_.applied = done && !more && !step.replans ? std::optional(true) : std::nullopt;
         }
         return done;
     }

@@ -77,6 +77,14 @@ Status adopt_files(Environment& env, const std::string& request, const RecordCop
     return commit_topology(env, copy.topology);
 }
 
+Status forget_on_return(Environment& env, const std::string& node, const std::string& request) {
+    const site::Topology topology = TRY(load_topology(env));
+    const std::string record =
+        fmt::format("{}/{}.json", operation_records_directory, stable_file_name(request));
+    return record_backlogs(env, topology,
+                           {{node, {.deleted = {record, unfinished_topology_file}}}});
+}
+
 } // namespace
 
 void RecordCopies::send(const deploy::Errand& errand) {
@@ -151,6 +159,20 @@ void forget_orphaned_operation(const Environment& env, const std::string& reques
     std::filesystem::remove_all(env.path(copy_directory(request)), absent);
 }
 
+Status dismiss_orphaned_operation(Environment& env, const UnfinishedOperation& operation) {
+    const std::string& request = operation.request;
+    TRY(take_over_operation(env, request, true));
+    TRY(forget_on_return(env, operation.node, request));
+    const site::Topology topology = TRY(load_topology(env));
+    RecordCopies copies(env);
+    for (const site::Node& node : present_nodes(env, topology.members())) {
+        copies.add_node(node.name);
+    }
+    copies.remove(request, true);
+    remove_operation_record(env, request);
+    return {};
+}
+
 Status take_over_operation(Environment& env, const std::string& request, bool act) {
     auto copy = read_record_copy(env.path(copy_directory(request)));
     if (!copy || !down_nodes(env).contains(copy->record.operation.node)) {
@@ -170,10 +192,7 @@ Status take_over_operation(Environment& env, const std::string& request, bool ac
         return {};
     }
     TRY(check_not_outdated(env));
-    const site::Topology topology = TRY(load_topology(env));
-    const std::string own_record =
-        fmt::format("{}/{}.json", operation_records_directory, stable_file_name(request));
-    TRY(record_backlogs(env, topology, {{node, {.deleted = {own_record}}}}));
+    TRY(forget_on_return(env, node, request));
     TRY(adopt_files(env, request, *copy));
     TRY(write_operation_record(env, copy->record));
     forget_orphaned_operation(env, request);

@@ -29,6 +29,8 @@ private:
 /// Those of nodes that are known to be down.
 std::vector<UnfinishedOperation> orphaned_operations(Environment& env);
 void forget_orphaned_operation(const Environment& env, const std::string& request);
+/// On all nodes. This node's topology gets what it had added, so that commands can remove that.
+Status dismiss_orphaned_operation(Environment& env, const UnfinishedOperation& operation);
 /// If REQUEST is orphaned, makes it an unfinished operation of this node. Without ACT, only says
 /// so.
 Status take_over_operation(Environment& env, const std::string& request, bool act);

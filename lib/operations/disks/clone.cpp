@@ -83,6 +83,7 @@ Status design_clone_disks(Environment& env, CloneWork& work, const CloneRequest&
                                     : Status();
 }
 
+/// Without DISKS, it reads only the firmware volume.
 Status copy_to_clone(Environment& env, CloneWork& work, const FreezeOptions& freeze,
                      const std::vector<std::string>& disks) {
     const site::Topology extended = TRY(load_topology(env));
@@ -92,7 +93,8 @@ Status copy_to_clone(Environment& env, CloneWork& work, const FreezeOptions& fre
         work.firmware.image = TRY(images.back().read(0));
         images.pop_back();
     }
-    TRY(Storage(env, extended).fill(disks, images, true));
+    TRY(disks.empty() ? Status() : Storage(env, extended).fill(disks, images, true));
+
     return work.storage.discard();
 }
 
@@ -100,7 +102,7 @@ Status copy_to_clone(Environment& env, CloneWork& work, const FreezeOptions& fre
 
 Result<Locks> locks(Environment& env, const CloneRequest& request) {
     const site::Topology topology = TRY(load_topology(env));
-    Locks all{Locks::Mode::shared, {topology_lock, "vm:" + request.vm}};
+    Locks all{Locks::Mode::shared, {topology_lock, "vm:" + request.vm, "vm:" + request.name}};
     if (const auto first = first_disk_of_clone(topology, request)) {
         all.objects.push_back("volume:" +
                               find_disk(topology, *first).map(name_of).value_or(*first));
@@ -127,7 +129,10 @@ Result<Plan> plan(Environment& env, const CloneRequest& request) {
     }
     // The clone needs the boot entries and Secure Boot keys, but must not share the TPM's identity.
     if (site::is_firmware_volume(work->original.disks.back())) {
-        addition.uefi_variables = [work] {
+        addition.uefi_variables = [&env, work, freeze = request.freeze]() -> Result<std::string> {
+            if (work->firmware.image.empty()) { // an earlier plan has copied the disks
+                TRY(copy_to_clone(env, *work, freeze, {}));
+            }
             return firmware::load(work->firmware, firmware::Part::variables);
         };
     }

@@ -30,9 +30,10 @@ namespace {
 bool is_deletable_file(const Environment& env, const std::filesystem::path& file) {
     const auto directories = {"/etc/drbd.d", "/etc/twinsite/vm", "/var/lib/libvirt/images",
                               operation_records_directory};
-    return std::ranges::any_of(directories, [&](const char* directory) {
-        return file.parent_path() == directory || file.parent_path() == env.path(directory);
-    });
+    return file == unfinished_topology_file ||
+           std::ranges::any_of(directories, [&](const char* directory) {
+               return file.parent_path() == directory || file.parent_path() == env.path(directory);
+           });
 }
 
 class CatchUp {

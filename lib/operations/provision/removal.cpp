@@ -182,6 +182,10 @@ Result<Plan> plan_removal(Environment& env, const site::Topology& before, const 
     return result;
 }
 
+Result<Locks> locks(Environment& /*env*/, const RemoveVmRequest& request) {
+    return Locks{.objects = {"vm:" + request.name}}; // a clone may be reading its disks
+}
+
 Result<Plan> plan(Environment& env, const RemoveVmRequest& request) {
     TRY(or_bad_request(check_confirmation({request.name}, {request.confirm})));
     const site::Topology topology = TRY(load_topology(env));

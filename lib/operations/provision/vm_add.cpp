@@ -7,6 +7,7 @@
 #include <twinsite/base/text.hpp>
 #include <twinsite/config/topology_file.hpp>
 #include <twinsite/operations/disks/guests.hpp>
+#include <twinsite/operations/locks.hpp>
 #include <twinsite/site/domain.hpp>
 #include <twinsite/site/ids.hpp>
 #include <twinsite/site/render.hpp>
@@ -84,7 +85,8 @@ Step copy_step(Environment& env, const VmDesign& design, const AddVmRequest& req
                                 request.like, join(names, ", "),
                                 overwrites ? ", overwriting its contents" : ""),
             .effect = overwrites ? Effect::destructive : Effect::change,
-            .run = copy};
+            .run = copy,
+            .only_locks = locks_for_filling(names)};
 }
 
 /// Adds the resource of VM as stopped, before its constraints. Applying the topology keeps that
@@ -129,6 +131,10 @@ Step definition_step(Environment& env, const VmDesign& design, const Edit& add_v
 }
 
 } // namespace
+
+Result<Locks> locks(Environment& /*env*/, const AddVmRequest& request) {
+    return Locks{.objects = {"vm:" + request.vm.name}};
+}
 
 Result<Plan> plan(Environment& env, const AddVmRequest& request) {
     const site::Topology topology = TRY(load_topology(env));

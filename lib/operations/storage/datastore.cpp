@@ -4,6 +4,7 @@
 
 #include <twinsite/base/text.hpp>
 #include <twinsite/operations/disks/unused.hpp>
+#include <twinsite/operations/locks.hpp>
 #include <twinsite/site/datastore.hpp>
 #include <twinsite/site/storage_references.hpp>
 
@@ -78,6 +79,7 @@ public:
         if (disk.volume == DesignedDisk::Volume::existing) {
             return Plan();
         }
+        TRY(check_not_importing(env, topology, disk.name));
         const NamedDisk file = TRY(find_disk(topology, disk.name));
         const auto import = [&env, source = disk.image, vm](const NamedDisk& to) {
             return source ? write_image(env, *source, to, vm, true) : Status();
@@ -85,6 +87,7 @@ public:
         Plan creation = TRY(plan_new_image(env, file, disk.bytes, import));
         if (disk.image && !creation.steps.empty()) {
             creation.steps.front().name += " from " + one_line(disk.image->path);
+            creation.steps.front().only_locks = locks_for_filling({disk.name});
             TRY(check_datastore_room(env, file, data_bytes));
         }
         return creation;
@@ -96,12 +99,13 @@ public:
         return {};
     }
 
-    Result<Plan> plan_use(Environment& env, const site::Topology& /*topology*/,
-                          const NamedDisk& disk, const std::string& format) const override {
+    Result<Plan> plan_use(Environment& env, const site::Topology& topology, const NamedDisk& disk,
+                          const std::string& format) const override {
         if (is_listed(disk)) {
             return bad_request(fmt::format(
                 "{0} is a datastore; name an image, such as {0}/data.qcow2", disk.lun->name));
         }
+        TRY(check_not_importing(env, topology, name_of(disk)));
         TRY(image_capacity(env, disk, format).map([](std::int64_t) {}));
         return Plan{{adoption_step(env, disk, format)}};
     }
@@ -131,6 +135,7 @@ public:
             return env.checkpoint.resumed ? Result<Plan>(Plan())
                                           : bad_request(location(disk) + " does not exist");
         }
+        TRY(check_not_importing(env, *topology, name_of(disk)));
         TRY(prove_unused(env, *topology, {disk}));
         return Plan{{{.node = env.node,
                       .name = "permanently delete the data of " + request.name,

@@ -157,7 +157,7 @@ Result<Plan> DiskDriver::plan_contents(Environment& env, const site::Topology& t
                                        is_new ? "" : "  # overwrites all data on " + disk.name)},
                .run = [&env, topology, disk, image,
                        vm] { return import_into_volume(env, topology, disk, image, vm); },
-               .only_locks = {"volume:" + disk.name, "import:" + disk.name}});
+               .only_locks = locks_for_filling({disk.name})});
     return steps;
 }
 

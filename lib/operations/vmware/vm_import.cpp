@@ -8,10 +8,8 @@
 #include <twinsite/base/file.hpp>
 #include <twinsite/base/json_input.hpp>
 #include <twinsite/base/text.hpp>
-#include <twinsite/operations/absence.hpp>
 #include <twinsite/operations/disks/guests.hpp>
 #include <twinsite/operations/domains.hpp>
-#include <twinsite/operations/locks.hpp>
 #include <twinsite/operations/vm_import.hpp>
 
 #include <fmt/format.h>
@@ -26,8 +24,6 @@ namespace {
 constexpr const char* converted_source_key = "converted-source"; // conversion_stamp()
 constexpr const char* converted_into_key = "converted-into";     // the workspace
 constexpr const char* import_began_key = "adding";
-
-constexpr std::chrono::hours import_lock_timeout{6};
 
 struct ImportJob {
     ImportVmRequest request;
@@ -271,13 +267,6 @@ Step conversion_step(Environment& env, const ImportJob& job) {
             .run = convert};
 }
 
-/// Waits, so that several imports can be started together.
-Result<HeldLocks> lock_cluster_for_import(Environment& env) {
-    const site::Topology topology = TRY(load_topology(env));
-    return await_locks(env, Locks(), present_nodes(env, other_node_names(env, topology)),
-                       import_lock_timeout);
-}
-
 /// Whether this request has put the VM into the topology. Error conflict: something else has.
 Result<bool> is_imported(Environment& env, const std::string& name) {
     const site::Topology topology = TRY(load_topology(env));
@@ -288,16 +277,22 @@ Result<bool> is_imported(Environment& env, const std::string& name) {
     return exists;
 }
 
-Status add_converted_vm(Environment& env, const AddVmRequest& add) {
-    const HeldLocks held = TRY(lock_cluster_for_import(env));
-    static_cast<void>(TRY(is_imported(env, add.vm.name)));
-    const Plan steps = TRY(plan(env, add));
-    TRY(steps.refusal ? Status() : env.checkpoint.save(import_began_key, "yes"));
-    Status done = run_steps(env, steps);
-    if (is_imported(env, add.vm.name).value_or(false)) { // even if it has not started
-        ImportWorkspace(env, env.checkpoint.get(converted_into_key)).remove();
+/// The steps of `vm add`.
+Result<Plan> plan_converted_vm(Environment& env, const AddVmRequest& add) {
+    Plan steps = TRY(plan(env, add));
+    for (Step& step : steps.steps) {
+        step.run = [&env, name = add.vm.name, run = step.run]() -> Status {
+            if (env.checkpoint.get(import_began_key).empty()) {
+                TRY(env.checkpoint.save(import_began_key, "yes"));
+            }
+            Status done = run();
+            if (is_imported(env, name).value_or(false)) { // even if it has not started
+                ImportWorkspace(env, env.checkpoint.get(converted_into_key)).remove();
+            }
+            return done;
+        };
     }
-    return done;
+    return steps;
 }
 
 } // namespace
@@ -312,17 +307,21 @@ Result<Plan> plan(Environment& env, const ImportVmRequest& request) {
     Step addition{.node = env.node,
                   .name =
                       fmt::format("copy the disks to new volumes and start VM {}", request.name),
-                  .run = {}};
+                  .run = [] { return Status(); },
+                  .replans = true};
     const bool imported = TRY(is_imported(env, request.name));
     if (imported) {
         addition.name = "start VM " + request.name;
-        addition.run = [&env, request] { return add_converted_vm(env, {{request.name, {}, {}}}); };
-        return Plan{{addition}};
+        return env.checkpoint.replanned ? plan_converted_vm(env, {{request.name, {}, {}}})
+                                        : Plan{{addition}};
     }
     const ImportJob job =
         TRY(or_bad_request(prepare_import(env, request).map_error([&](const Error& error) {
             return error.in("cannot import " + one_line(request.source));
         })));
+    if (env.checkpoint.replanned) {
+        return plan_converted_vm(env, TRY(addition_for(job, true)));
+    }
     describe_import(env, job);
     const bool converted = job.workspace.is_ours() &&
                            env.checkpoint.get(converted_source_key) == conversion_stamp(job);
@@ -348,9 +347,6 @@ Result<Plan> plan(Environment& env, const ImportVmRequest& request) {
     for (const Step& step : later.steps) {
         addition.details.push_back(step.node.empty() ? step.name : step.node + ": " + step.name);
     }
-    addition.run = [&env, job] {
-        return addition_for(job, true).and_then(std::bind_front(add_converted_vm, std::ref(env)));
-    };
     result.add(std::move(addition));
     return result;
 }

@@ -4,6 +4,7 @@
 
 #include <twinsite/base/file.hpp>
 #include <twinsite/operations/absence.hpp>
+#include <twinsite/operations/history.hpp>
 #include <twinsite/operations/locks.hpp>
 #include <twinsite/operations/vm_control.hpp>
 
@@ -97,20 +98,62 @@ TEST_F(Queue, only_a_forced_stop_passes_a_pending_shutdown) {
     EXPECT_THAT(locks(env, request).value().objects, ::testing::ElementsAre("vm:blau"));
 }
 
-TEST_F(Queue, another_member_continues_the_operation_of_a_dead_node) {
-    testing::FakeEnvironment second(testing::example_text());
-    second.env.node = "rz2-a";
-    fake.nodes.on_request = [&](const std::string& node, const deploy::Errand& request) {
-        for (const deploy::NodeFile& file : request.write) {
-            if (const auto path = second.env.path(file.path); node == "rz2-a") {
-                create_directories(path.parent_path());
-                EXPECT_TRUE(write_note(path, file.content));
-            }
-        }
-        return deploy::Answer();
+TEST_F(Queue, a_long_step_keeps_the_objects_of_its_operation_but_not_the_topology) {
+    const auto needing = [&](const std::string& object) {
+        Operation other = quick;
+        other.locks = [object](Environment&) { return Locks{.objects = {object}}; };
+        return run_beside(other);
     };
-    const std::string changed = read_topology_text(env).value() + "\n";
-    const auto work = [&](Environment& on) {
+    const auto copy = [&] {
+        EXPECT_EQ(needing("topology"), "");
+        EXPECT_THAT(needing("vm:rot"), HasSubstr("\"twinsite clone\""));
+        EXPECT_THAT(needing("volume:red"), HasSubstr("working on volume:red"));
+        return Status();
+    };
+    Operation clone =
+        doing("clone", {{.name = "copy", .run = copy, .only_locks = locks_for_filling({"red"})}});
+    clone.locks = [](Environment&) {
+        return Locks{Locks::Mode::shared, {"vm:rot", "topology", "volume:red"}};
+    };
+    EXPECT_FALSE(fake.execute(clone).error);
+}
+
+TEST_F(Queue, an_operation_locks_the_cluster_only_when_it_is_planned_again) {
+    std::vector<std::string> errors;
+    const auto try_another = [&] {
+        errors.push_back(run_beside(quick));
+        return Status();
+    };
+    Operation import{"import", [&](Environment& on) {
+                         return Plan{{{.name = on.checkpoint.replanned ? "add" : "convert",
+                                       .run = try_another,
+                                       .replans = !on.checkpoint.replanned}}};
+                     }};
+    import.locks = [](Environment&) { return Locks{Locks::Mode::none, { "vm:new" }};
+};
+EXPECT_EQ(fake.execute(import).applied, true);
+EXPECT_THAT(errors, ::testing::ElementsAre("", HasSubstr("another twinsite")));
+} // namespace
+
+/// rz1-a has died after it changed the topology.
+class DeadNode : public Queue {
+protected:
+    void SetUp() override {
+        second.env.node = "rz2-a";
+        fake.nodes.on_request = [&](const std::string& node, const deploy::Errand& request) {
+            for (const deploy::NodeFile& file : request.write) {
+                if (const auto path = second.env.path(file.path); node == "rz2-a") {
+                    create_directories(path.parent_path());
+                    EXPECT_TRUE(write_note(path, file.content));
+                }
+            }
+            return deploy::Answer();
+        };
+        ASSERT_TRUE(fake.execute(addition).error);
+        second.cluster.state.nodes.front().online = false;
+    }
+
+    Plan plan_addition(Environment& on) const {
         const auto commit = [&]() -> Status {
             TRY(on.checkpoint.save("choice", on.node));
             return commit_topology(on, changed);
@@ -125,14 +168,30 @@ TEST_F(Queue, another_member_continues_the_operation_of_a_dead_node) {
                                   : fail(ErrorKind::internal, "power failure");
                    }});
         return steps;
-    };
-    ASSERT_TRUE(fake.execute({"add", work}).error);
+    }
 
-    second.cluster.state.nodes.front().online = false;
-    EXPECT_FALSE(second.execute({"add", work}).error) << second.reporter.text;
-    EXPECT_EQ(read_topology_text(second.env).value(), changed);
-    EXPECT_EQ(site::backlogs_in(second.cluster.cib).at("rz1-a").deleted.size(), 1U);
+    void expect_taken_over() {
+        EXPECT_EQ(read_topology_text(second.env).value(), changed);
+        EXPECT_THAT(site::backlogs_in(second.cluster.cib)["rz1-a"].deleted,
+                    ::testing::ElementsAre(HasSubstr(".unfinished"), HasSubstr("/operations/")));
+        EXPECT_TRUE(unfinished_operations(second.env).value().empty());
+    }
+
+    testing::FakeEnvironment second{testing::example_text()};
+    std::string changed = read_topology_text(env).value() + "\n";
+    Operation addition{"add", [this](Environment& on) { return plan_addition(on); }};
+};
+
+TEST_F(DeadNode, another_member_continues_its_operation) {
+    EXPECT_FALSE(second.execute(addition).error) << second.reporter.text;
+    expect_taken_over();
 }
 
-} // namespace
+TEST_F(DeadNode, another_member_dismisses_its_operation_and_can_remove_what_it_has_added) {
+    EXPECT_FALSE(second.execute(make_operation("history --dismiss", DismissRequest())).error)
+        << second.reporter.text;
+    expect_taken_over();
+}
+
+} // namespace twinsite::operations
 } // namespace twinsite::operations
