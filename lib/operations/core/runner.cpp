@@ -60,6 +60,10 @@ public:
         if (const Status done = plan_and_execute(); !done) {
             outcome_.error = done.error();
         }
+        if (announced_steps_) { // the last one stands for the second plan
+            outcome_.steps.resize(*announced_steps_);
+            outcome_.steps.back().state = outcome_.error ? StepState::failed : StepState::done;
+        }
         outcome_.findings_remain = env_.findings_remain;
         if (executing_) {
             close_record();
@@ -89,6 +93,7 @@ private:
     RecordCopies copies_{env_};
     std::set<std::string> long_steps_done_;
     bool outdated_plan_ = false;
+    std::optional<std::size_t> announced_steps_; ///< before Step::replans
     HeldLocks held_;
     HeldLocks step_locks_;
     HeldLocks markers_;      ///< show that this run is alive
@@ -169,6 +174,7 @@ private:
 
     Status lock_for_new_plan() {
         outdated_plan_ = env_.checkpoint.replanned = true;
+        announced_steps_ = outcome_.steps.size();
         if (!recording_) {
             held_.clear();
             held_ = TRY(lock_topology_file(env_, Locks::Mode::exclusive));
