@@ -146,9 +146,7 @@ public:
     Assessment weigh(const Observation& seen, Assessment now, const Deadline& deadline) override {
         return service_.weigh(seen, std::move(now), now_(), deadline);
     }
-    void prepare_demotion(const Observation& seen, const Deadline& deadline) override {
-        service_.prepare_demotion(seen, deadline);
-    }
+    void prepare_demotion(const Observation& seen, const Deadline& deadline) override;
     void finish_demotion(const Deadline& deadline) override {
         service_.finish_handover(mirror_, deadline);
     }
@@ -171,6 +169,7 @@ private:
                                const Deadline& deadline);
     void begin_verification(const VerifyMoment& moment, const Memory& memory,
                             const Deadline& deadline);
+    Status restart_handshake(const Deadline& deadline);
     std::string handshake_warning(const Observation& seen, const Deadline& deadline);
     std::string pool_warning(const Options& options, const Observation& seen,
                              const Deadline& deadline) const;

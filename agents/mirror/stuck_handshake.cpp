@@ -1,11 +1,13 @@
 // The part of a monitor that ends a handshake which DRBD does not finish. DRBD 8.4 can wait for a
-// bitmap for as long as the connection stands, and the replica cannot be promoted meanwhile.
+// bitmap for as long as the connection stands, and the replica cannot be promoted meanwhile. If
+// only the Primary waits, its peer receives no writes and yet takes itself to be up to date.
 #include "agents/mirror/caretaker.hpp"
 
 #include <twinsite/base/file.hpp>
 #include <twinsite/base/text.hpp>
 #include <twinsite/log/log.hpp>
 #include <twinsite/mirror/fence.hpp>
+#include <twinsite/mirror/peers.hpp>
 #include <twinsite/mirror/run_state.hpp>
 
 #include <fmt/format.h>
@@ -18,7 +20,9 @@ namespace twinsite::mirror {
 namespace {
 
 constexpr std::int64_t handshake_seconds = 60;
-constexpr Milliseconds reconnect_timeout{5000};
+/// If both replicas wait, the unpromoted one reconnects.
+constexpr std::int64_t primary_delay_seconds = 30;
+constexpr Milliseconds reconnect_timeout{10000};
 
 bool is_negotiating(const Peer& peer) {
     return std::ranges::count(peer.volumes, Replication::negotiating, &PeerVolume::replication) > 0;
@@ -31,9 +35,43 @@ bool needs_this_replica(const Peer& peer) {
            });
 }
 
+/// When a Primary disconnects, DRBD outdates its peer first, and I/O continues.
+bool can_outdate_peer(const Observation& seen) {
+    return seen.role == Role::primary && !is_drbd_9(seen) && seen.suspended.empty() &&
+           std::ranges::count(seen.volumes, Disk::up_to_date, &Volume::disk) ==
+               std::ssize(seen.volumes) &&
+           !has_promoted_peer(seen);
+}
+
+bool may_not_know_of_handshake(const Peer& peer) {
+    return std::ranges::any_of(peer.volumes, [](const PeerVolume& volume) {
+        return volume.replication == Replication::negotiating && volume.disk >= Disk::unknown;
+    });
+}
+
 } // namespace
 
+Status LocalCaretaker::restart_handshake(const Deadline& deadline) {
+    remember([](Memory& changed) { changed.reconnecting = true; }, deadline);
+    return mirror_.fetch_marked(deadline.within(clock_, reconnect_timeout));
+}
+
+void LocalCaretaker::prepare_demotion(const Observation& seen, const Deadline& deadline) {
+    if (can_outdate_peer(seen) && std::ranges::any_of(seen.peers, may_not_know_of_handshake)) {
+        const Status done = restart_handshake(deadline);
+        log::warning("{}: the peer lacks writes and may not know it; reconnecting{}", resource_,
+                     done ? "" : " failed: " + done.error().message);
+    }
+    service_.prepare_demotion(seen, deadline);
+}
+
 std::string LocalCaretaker::handshake_warning(const Observation& seen, const Deadline& deadline) {
+    if (can_outdate_peer(seen) &&
+        std::ranges::count(seen.peers, Connection::stand_alone, &Peer::connection) > 0 &&
+        memory_.load().value_or(Memory()).reconnecting) { // that was interrupted
+        remember([](Memory& changed) { changed.reconnecting = false; }, deadline);
+        static_cast<void>(mirror_.fetch_marked(deadline.within(clock_, reconnect_timeout)));
+    }
     // "SINCE PATIENCE", in seconds of the steady clock.
     const auto note = RunState(folders_.run, resource_).shown("handshake");
     const bool negotiating = std::ranges::any_of(seen.peers, is_negotiating);
@@ -54,19 +92,18 @@ std::string LocalCaretaker::handshake_warning(const Observation& seen, const Dea
         static_cast<void>(make_state_folder(folders_.run));
         static_cast<void>(write_note(note, fmt::format("{} {}\n", from, seconds)));
     };
-    if (now - since < patience) {
+    if (now - since < patience + (can_outdate_peer(seen) ? primary_delay_seconds : 0)) {
         wait(since, patience);
         return {};
     }
     const std::string stuck =
         fmt::format("the resynchronization has not started after {} s", now - since);
-    if (seen.role != Role::secondary || is_drbd_9(seen) ||
-        std::ranges::any_of(seen.peers, needs_this_replica)) {
+    if (!can_outdate_peer(seen) && (seen.role != Role::secondary || is_drbd_9(seen) ||
+                                    std::ranges::any_of(seen.peers, needs_this_replica))) {
         return stuck + "; see drbdsetup status";
     }
     wait(now, 2 * patience); // a large bitmap on a slow link must get through in the end
-    remember([](Memory& changed) { changed.reconnecting = true; }, deadline);
-    const Status done = mirror_.fetch_marked(deadline.within(clock_, reconnect_timeout));
+    const Status done = restart_handshake(deadline);
     return done ? stuck + ": reconnected"
                 : fmt::format("{}, and reconnecting failed: {}", stuck, done.error().message);
 }

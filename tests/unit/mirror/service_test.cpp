@@ -215,5 +215,26 @@ TEST_F(ServiceOfRed, a_stuck_handshake_is_reconnected_unless_the_primary_needs_t
     EXPECT_EQ(reconnections(), 1);
 }
 
+/// DRBD 8.4 can leave the Primary waiting, while its peer takes itself to be up to date.
+TEST_F(ServiceOfRed, the_primary_ends_a_handshake_of_which_its_peer_knows_nothing) {
+    const auto reconnections = [&] { return std::ranges::count(drbd.calls, "fetch marked"); };
+    const auto get_stuck = [&] {
+        drbd.now = FakeMirror::connected(Role::primary, Role::secondary);
+        drbd.now.peers[0].volumes[0] = {0, Replication::negotiating, Disk::consistent};
+    };
+    get_stuck();
+    EXPECT_EQ(monitor_after(0), "");
+    EXPECT_EQ(monitor_after(60), "") << "the peer has the first turn";
+    EXPECT_THAT(monitor_after(30), ::testing::HasSubstr("reconnected"));
+    EXPECT_EQ(reconnections(), 1);
+
+    get_stuck();
+    caretaker().prepare_demotion(drbd.now, soon());
+    EXPECT_EQ(reconnections(), 2) << "or the peer would be promoted without the last writes";
+    drbd.now = FakeMirror::connected(Role::primary, Role::secondary);
+    caretaker().prepare_demotion(drbd.now, soon());
+    EXPECT_EQ(reconnections(), 2);
+}
+
 } // namespace
 } // namespace twinsite::mirror
