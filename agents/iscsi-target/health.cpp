@@ -100,9 +100,9 @@ std::string LocalBackingWatch::replaced(const target::Specification& wanted) con
 }
 
 std::string LocalBackingWatch::errors_of(const std::string& iqn,
-                                         const std::vector<std::string>& names) const {
+                                         const std::vector<std::string>& devices) const {
     const auto file = folder_ / (iqn + ".errors");
-    const std::string head = join(names, " ") + "\n";
+    const std::string head = join(devices, " ") + "\n";
     std::error_code missing;
     const auto written = std::filesystem::last_write_time(file, missing);
     if (!missing && std::filesystem::file_time_type::clock::now() - written < look_every) {
@@ -110,6 +110,10 @@ std::string LocalBackingWatch::errors_of(const std::string& iqn,
         if (kept && kept->starts_with(head)) { // else it is about other devices
             return kept->substr(head.size());
         }
+    }
+    std::vector<std::string> names;
+    for (const std::string& number : devices) {
+        std::ranges::move(block::stack_of(number), std::back_inserter(names));
     }
     std::string found = look_for_errors(names);
     const auto kept =
@@ -125,7 +129,6 @@ std::string LocalBackingWatch::warning(const target::Specification& wanted, unsi
         return other;
     }
     std::set<std::string> devices;
-    std::vector<std::string> names;
     for (const target::Lun& lun : wanted.luns) {
         const auto number = block::device_number(lun.path);
         if (!number) {
@@ -135,12 +138,9 @@ std::string LocalBackingWatch::warning(const target::Specification& wanted, unsi
             !warning.empty()) {
             return fmt::format("LUN {}: {}", lun.number, warning);
         }
-        if (devices.insert(*number).second) {
-            const auto stack = block::stack_of(*number);
-            names.insert(names.end(), stack.begin(), stack.end());
-        }
+        devices.insert(*number);
     }
-    return errors_of(wanted.iqn, names);
+    return errors_of(wanted.iqn, {devices.begin(), devices.end()});
 }
 
 namespace {

@@ -45,7 +45,7 @@ private:
     /// it opened. "" when there is none.
     [[nodiscard]] std::string replaced(const target::Specification& wanted) const;
     [[nodiscard]] std::string errors_of(const std::string& iqn,
-                                        const std::vector<std::string>& names) const;
+                                        const std::vector<std::string>& devices) const;
 
     std::filesystem::path folder_;
     target::BackingInspector& inspector_;

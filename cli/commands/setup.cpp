@@ -151,8 +151,8 @@ void add_init_command(Command& root) {
         init.options.back().show_default = !value.empty();
     };
     option("--site", "SITE=HOST,...", request.sites, "A site and its hosts; once for each site");
-    option("--lun-ip", "SITE=IP", request.lun_ips,
-           "An unused address in the storage network for the site's LUN");
+    option("--lun-ip", "SITE=IP,...", request.lun_ips,
+           "An unused address in the storage network for each storage node of the site");
     option("--portal-network", "CIDR,...", request.portal_networks,
            "Instead of --lun-ip: the networks of one fabric for multipath LUNs; once or twice");
     option("--pdu", "SITE=ADDRESS,...", request.pdus, "The PDUs of a site");
@@ -177,6 +177,10 @@ void add_init_command(Command& root) {
     option("--cluster", "NAME", request.cluster, "Name of the cluster");
     option("--cluster-network", "CIDR", request.cluster_networks,
            "A network for Corosync; default: that of the host names, then the storage network");
+    init.options.push_back(
+        {"--link-mbit", &request.link_mbit,
+         "Speed of the link between the sites in Mbit/s, for resyncs and timeouts"});
+    init.options.back().range = {1, 10'000'000};
     option("--pool", "HOST=VG[/THIN]", request.pools,
            "Volume group or thin pool for the disks; default: the one with the most free space");
     init.options.push_back({"--thick", &request.thick,

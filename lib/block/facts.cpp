@@ -23,16 +23,18 @@ std::int64_t number_in(const std::filesystem::path& file, std::int64_t otherwise
 
 DeviceFacts facts_of(const std::string& number, const std::filesystem::path& sys) {
     std::error_code failed;
-    const auto device = std::filesystem::canonical(sys / "dev/block" / number, failed);
+    const auto device = sys / "dev/block" / number;
+    const auto target = std::filesystem::read_symlink(device, failed);
     if (failed) {
         return {};
     }
     // A partition has no queue of its own.
     const bool partition = std::filesystem::exists(device / "partition", failed);
-    const auto disk = partition ? device.parent_path() : device;
+    const auto disk = partition ? device / ".." : device;
     DeviceFacts facts;
-    facts.name = device.filename().string();
-    facts.read_only = number_in(device / "ro", 0) != 0 || number_in(disk / "ro", 0) != 0;
+    facts.name = target.filename().string();
+    facts.read_only =
+        number_in(device / "ro", 0) != 0 || (partition && number_in(disk / "ro", 0) != 0);
     facts.sector =
         static_cast<unsigned>(number_in(disk / "queue/logical_block_size", facts.sector));
     return facts;

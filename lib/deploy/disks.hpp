@@ -14,6 +14,11 @@
 
 namespace twinsite::deploy {
 
+/// For a drbdadm command on all volumes of LUN, which it handles one after the other.
+inline Milliseconds drbdadm_timeout(const site::Lun& lun) {
+    return std::chrono::seconds(60 + 3 * (std::ssize(lun.volumes) - 1));
+}
+
 /// Of LUN's copy on NODE, in the order of its volumes.
 inline std::vector<std::string> disks_on(const site::Lun& lun, std::string_view node) {
     std::vector<std::string> devices;

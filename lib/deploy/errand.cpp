@@ -246,7 +246,8 @@ NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(Questions, disks, mirrors, addre
                                                 watchdog, hypervisors, inventory, pools, libvirt,
                                                 only_files, versions)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(DiskReport, device, size_mib, holds, blank, missing, error)
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(MirrorReport, name, copy, promoted, error)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(MirrorReport, name, copy, promoted, error,
+                                                unpromoted)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(FileState, digest, modified_ms)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(ReachReport, address, error)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(NodeReport, name, system, versions, time_ms, zone, memory_mib,

@@ -141,32 +141,35 @@ void add_storage_link(site::Topology& topology) {
     }
 }
 
-/// The storage node of SITE with the most free space.
-Result<const site::Node*> replica_host(const site::Topology& topology, const Reports& reports,
-                                       const std::string& site) {
-    const site::Node* best = nullptr;
-    std::int64_t most = smallest_pool_mib - 1;
-    bool compute = false;
-    for (const site::Node& node : topology.nodes) {
-        compute |= node.site == site && node.compute;
-        for (const StoragePool& pool : reports.at(node.name).inventory.pools) {
-            if (node.site == site && pool.name == node.pool && pool.free_mib > most) {
-                best = &node;
-                most = pool.free_mib;
-            }
-        }
-    }
-    if (!compute) {
+std::int64_t free_pool_mib(const site::Node& node, const Reports& reports) {
+    const auto& pools = reports.at(node.name).inventory.pools;
+    const auto pool = std::ranges::find(pools, node.pool, &StoragePool::name);
+    return pool == pools.end() ? 0 : pool->free_mib;
+}
+
+Status check_site_roles(const site::Topology& topology, const Reports& reports,
+                        const std::string& site) {
+    if (std::ranges::none_of(topology.nodes, [&](const site::Node& node) {
+            return node.site == site && node.compute;
+        })) {
         return unsuitable("no host in {} can run VMs: install libvirt-daemon-system, "
                           "qemu-system-x86 and qemu-block-extra",
                           site);
     }
-    if (best == nullptr) {
+    if (replica_hosts(topology, reports, site).empty()) {
         return unsuitable("no host in {} has an LVM volume group with free space: create one with "
                           "\"vgcreate vg0 DEVICE\"",
                           site);
     }
-    return best;
+    return {};
+}
+
+/// Multipath LUNs need no address, so every storage node gets one.
+void add_multipath_luns(site::Topology& topology, const Reports& reports) {
+    for (const site::Lun& first : std::vector(topology.luns)) {
+        const std::size_t hosts = replica_hosts(topology, reports, first.home).size();
+        topology.luns.insert(topology.luns.end(), hosts - 1, first);
+    }
 }
 
 /// FABRIC: one network, or several that are routed to each other.
@@ -223,8 +226,22 @@ Status add_first_replica(site::Lun& lun, const site::Node& node, const NodeRepor
 
 Status complete_luns(site::Topology& topology, const Reports& reports,
                      const std::vector<std::string>& fabrics) {
+    for (const std::string& site : topology.sites) {
+        TRY(check_site_roles(topology, reports, site));
+    }
+    if (!fabrics.empty()) {
+        add_multipath_luns(topology, reports);
+    }
     std::int64_t index = 0;
+    std::map<std::string, std::size_t> count; // by site
     for (site::Lun& lun : topology.luns) {
+        const std::size_t pair = count[lun.home]++;
+        if (pair >= replica_hosts(topology, reports, lun.home).size()) {
+            return unsuitable("--lun-ip has more addresses for {} than it has storage nodes",
+                              lun.home);
+        }
+        lun.name += pair == 0 ? "" : fmt::format("-{}", pair + 1);
+        lun.mirror.resync_priority = 1;
         lun.volumes = {{.name = "reserved",
                         .size_mib = reserved_volume_mib,
                         .device = fmt::format("/dev/drbd{}", index),
@@ -241,7 +258,8 @@ Status complete_luns(site::Topology& topology, const Reports& reports,
             to_lower(fmt::format("iqn.2003-01.org.linux-iscsi.{}:{}", topology.cluster, lun.name));
         std::ranges::replace(lun.target.iqn, '_', '-');
         for (const std::string& site : topology.sites) {
-            const site::Node* node = TRY(replica_host(topology, reports, site));
+            const auto hosts = replica_hosts(topology, reports, site);
+            const site::Node* node = hosts[pair % hosts.size()];
             TRY(add_first_replica(lun, *node, reports.at(node->name), fabrics));
         }
     }
@@ -273,6 +291,22 @@ Status choose_hypervisor(site::Topology& topology, const Reports& reports, bool 
 }
 
 } // namespace
+
+std::vector<const site::Node*> replica_hosts(const site::Topology& topology, const Reports& reports,
+                                             const std::string& site) {
+    std::vector<const site::Node*> hosts;
+    const auto free_mib = [&](const site::Node* node) { return free_pool_mib(*node, reports); };
+    for (const site::Node& node : topology.nodes) {
+        if (node.site == site && free_mib(&node) >= smallest_pool_mib) {
+            hosts.push_back(&node);
+        }
+    }
+    std::ranges::stable_sort(hosts, std::greater(), free_mib);
+    // A much smaller pool is what remains of the operating system's volume group.
+    const std::int64_t least = hosts.empty() ? 0 : free_mib(hosts.front()) / 4;
+    std::erase_if(hosts, [&](const site::Node* node) { return free_mib(node) < least; });
+    return hosts;
+}
 
 Result<site::Topology> complete_topology(site::Topology topology, const Reports& reports,
                                          const ResolvedNames& resolved,
@@ -319,6 +353,7 @@ Result<site::Topology> complete_topology(site::Topology topology, const Reports&
         topology.migration.max_downtime_ms = first_max_downtime_ms;
     }
     topology.policy.failback_delay = first_failback_delay_s;
+    topology.policy.spread_volumes = true;
     topology.policy.pdu_before_bmc = std::ranges::any_of(
         topology.nodes, [](const site::Node& node) { return node.bmc && !node.power.empty(); });
     return topology;

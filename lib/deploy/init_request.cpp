@@ -147,25 +147,31 @@ Status add_requested_power(site::Topology& topology, const InitRequest& request)
 }
 
 Status add_requested_luns(site::Topology& topology, const InitRequest& request) {
-    auto ips = TRY(parse_assignments({"--lun-ip", "SITE", "IP"}, request.lun_ips, topology));
+    auto ips = TRY(parse_assignments({"--lun-ip", "SITE", "IP,..."}, request.lun_ips, topology));
     if (!ips.empty() && !request.portal_networks.empty()) {
         return bad_option("--lun-ip and --portal-network are mutually exclusive");
     }
     for (const std::string& site : topology.sites) {
-        site::Lun& lun = topology.luns.emplace_back();
-        lun.name = lun.home = site;
         if (!request.portal_networks.empty()) {
-            continue;
-        }
-        if (ips[site].empty()) {
+            ips[site] = {""};
+        } else if (ips[site].empty()) {
             return bad_option(
                 "--lun-ip {}=IP is required: an unused address in the storage network", site);
         }
-        lun.address.ip = ips[site].front();
-        if (packed_ip(lun.address.ip).empty()) {
-            return bad_option("--lun-ip: \"{}\" is not an IP address", printable(lun.address.ip));
+        for (const std::string& ip : ips[site]) {
+            if (!ip.empty() && packed_ip(ip).empty()) {
+                return bad_option("--lun-ip: \"{}\" is not an IP address", printable(ip));
+            }
+            site::Lun& lun = topology.luns.emplace_back();
+            lun.name = lun.home = site;
+            lun.address.ip = ip;
+            if (request.link_mbit > 0) { // 90%, in MiB per second
+                lun.mirror.resync_mib =
+                    std::clamp<std::int64_t>(request.link_mbit * 107 / 1000, 1, 100'000);
+            }
         }
     }
+    topology.migration.link_mbit = request.link_mbit;
     return {};
 }
 

@@ -2,6 +2,7 @@
 
 #include "lib/deploy/corosync_settings.hpp"
 #include "lib/deploy/host_probe.hpp"
+#include "lib/deploy/running_mirrors.hpp"
 #include "lib/deploy/xen_host.hpp"
 
 #include <twinsite/base/bounded.hpp>
@@ -235,6 +236,25 @@ Promoted promotion_of(const std::string& name, process::CommandRunner& runner, c
                                           : Promoted::partly;
 }
 
+void look_at_storage(const Questions& questions, NodeReport& report, process::CommandRunner& runner,
+                     Clock& clock) {
+    std::vector<mirror::KernelVolume> running;
+    if (!questions.mirrors.empty()) {
+        running = mirror::kernel_volumes(Deadline::after(SystemClock(), timeout)).value_or(running);
+    }
+    for (const std::string& disk : questions.disks) {
+        const auto known = attached_disk(running, disk);
+        report.disks.push_back(known ? *known : look_at_disk(disk, runner, clock));
+    }
+    for (const std::string& name : questions.mirrors) {
+        std::error_code absent;
+        const auto known = std::filesystem::exists(fmt::format("/etc/drbd.d/{}.res", name), absent)
+                               ? running_mirror(running, name)
+                               : std::nullopt;
+        report.mirrors.push_back(known ? *known : look_at_mirror(name, runner, clock));
+    }
+}
+
 } // namespace
 
 bool is_undeployed(const std::filesystem::path& root) {
@@ -335,12 +355,7 @@ NodeReport look(const Questions& questions, process::CommandRunner& runner, Cloc
     report.watchdog = !questions.watchdog.empty() &&
                       std::filesystem::is_character_file(questions.watchdog, error);
     look_at_cluster(report, runner, clock);
-    for (const std::string& disk : questions.disks) {
-        report.disks.push_back(look_at_disk(disk, runner, clock));
-    }
-    for (const std::string& mirror : questions.mirrors) {
-        report.mirrors.push_back(look_at_mirror(mirror, runner, clock));
-    }
+    look_at_storage(questions, report, runner, clock);
     for (const std::string& address : questions.addresses) {
         report.reach.push_back(look_for(address, runner, clock));
     }

@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <span>
 
 namespace twinsite::deploy {
 
@@ -242,6 +243,7 @@ std::vector<Step> mirror_steps(const Topology& topology, const Reports& reports,
     std::vector<Step> steps;
     for (const Lun& lun : topology.luns) {
         const std::vector<std::string> nodes = home_last(topology, lun);
+        const std::size_t first = steps.size();
         bool all_new = true;
         bool blank = true;
         for (const std::string& node : nodes) {
@@ -257,6 +259,9 @@ std::vector<Step> mirror_steps(const Topology& topology, const Reports& reports,
         }
         if (all_new) {
             begin_first_generation(lun, nodes, blank, steps);
+        }
+        for (Step& step : std::span(steps).subspan(first)) {
+            step.program.timeout = drbdadm_timeout(lun);
         }
     }
     return steps;

@@ -17,6 +17,17 @@ namespace {
 constexpr std::string_view drbd_folder = "/etc/drbd.d/";
 constexpr std::string_view drbd_ending = ".res";
 
+/// drbdadm drops such a resync-after from the rehearsal, which has only one resource.
+bool follows_another_mirror(const Rehearsal& rehearsal) {
+    const std::string own = rehearsal.look.program.argv.back() + "/";
+    return std::ranges::any_of(rehearsal.look.files, [&](const NodeFile& file) {
+        return std::ranges::any_of(lines(file.content), [&](std::string_view line) {
+            const auto words = split(line);
+            return words.size() == 2 && words[0] == "resync-after" && !words[1].starts_with(own);
+        });
+    });
+}
+
 } // namespace
 
 Step ask_for_differences(const std::string& node) {
@@ -64,7 +75,7 @@ Status judge_rehearsal(const Rehearsal& rehearsal, const process::Output& output
     }
     constexpr std::array<std::string_view, 4> harmless{"disk-options", "net-options",
                                                        "resource-options", "peer-device-options"};
-    bool changes = false;
+    bool changes = rehearsal.is_new && follows_another_mirror(rehearsal);
     for (const std::string_view line : lines(output.out)) {
         const auto words = split(line);
         if (words.size() < 2) {

@@ -198,19 +198,19 @@ std::vector<Step> joining_steps(const Lun& lun, std::vector<RunningCopy> copies)
     for (RunningCopy& copy : copies) {
         steps.push_back(step(copy.node,
                              "reconfigure mirror " + lun.name + " to attach the new volume",
-                             drbdadm::command({"adjust", lun.name})));
+                             drbdadm::command({"adjust", lun.name}), drbdadm_timeout(lun)));
         steps.back().files = {std::move(copy.file)};
     }
     if (copies.size() < 2) {
         return steps;
     }
     steps.push_back(step(copies.back().node, "wait for the other copy of " + lun.name,
-                         drbdadm::command({"wait-connect", lun.name})));
+                         drbdadm::command({"wait-connect", lun.name}), drbdadm_timeout(lun)));
     // On 8.4 a copy takes its peer's resync rates, which are the defaults until that has its disk.
     if (!is_nine(lun)) {
         for (const RunningCopy& copy : copies) {
             steps.push_back(step(copy.node, "set the resync rates of " + lun.name,
-                                 drbdadm::command({"adjust", lun.name})));
+                                 drbdadm::command({"adjust", lun.name}), drbdadm_timeout(lun)));
         }
     }
     return steps;
@@ -225,8 +225,15 @@ std::vector<Step> promotion_steps(const site::Topology& topology, const Reports&
                     return lun.name == mirror.name && !is_nine(lun);
                 });
             if (ours && mirror.promoted == Promoted::partly) {
+                std::vector<std::string> words{"primary"};
+                for (const int volume : mirror.unpromoted) {
+                    words.push_back(fmt::format("{}/{}", mirror.name, volume));
+                }
+                if (mirror.unpromoted.empty()) {
+                    words.push_back(mirror.name);
+                }
                 steps.push_back(step(node, "promote the new volume of " + mirror.name,
-                                     drbdadm::command({"primary", mirror.name})));
+                                     drbdadm::command(std::move(words))));
             }
         }
     }
@@ -248,7 +255,7 @@ std::vector<Step> leaving_steps(const Lun& lun, const Volume& volume,
                                  {"drbdsetup", "secondary", minor}));
         }
         steps.push_back(step(copy.node, "detach " + volume_name(lun, volume),
-                             drbdadm::command({"adjust", lun.name})));
+                             drbdadm::command({"adjust", lun.name}), drbdadm_timeout(lun)));
         steps.back().files = {std::move(copy.file)};
     }
     return steps;

@@ -9,6 +9,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <span>
 #include <string_view>
 
 namespace twinsite::mirror {
@@ -171,6 +172,9 @@ Result<Observation> Drbd::observe(const Deadline& deadline) {
             return fail(ErrorKind::protocol, tools.error().message);
         }
     }
+    if (seen && seen->role == Role::primary && may_be_joining(*seen)) {
+        return without_joining_volumes(*std::move(seen), many_volumes(deadline));
+    }
     if (seen || nine || seen.error().kind != ErrorKind::timeout) {
         return seen;
     }
@@ -302,6 +306,32 @@ Status Drbd::set_role(const std::vector<std::string>& role, const Deadline& dead
                          : Status();
 }
 
+std::vector<KernelVolume> Drbd::many_volumes(const Deadline& deadline) const {
+    std::vector<KernelVolume> volumes;
+    if (paths_.proc_drbd == Paths().proc_drbd) {
+        volumes = kernel_volumes(deadline.within(SystemClock(), timeout)).value_or(volumes);
+    }
+    std::erase_if(volumes, [this](const KernelVolume& each) { return each.resource != resource_; });
+    return volumes.size() > 1 ? volumes : std::vector<KernelVolume>();
+}
+
+Status Drbd::change_all(const std::vector<KernelVolume>& volumes, KernelCommand change,
+                        const char* verb, const Deadline& deadline) {
+    const auto with_drbdsetup = [&](int minor) {
+        const auto what = command({"drbdsetup", verb, std::to_string(minor)});
+        return outcome(what, runner_.run(what, deadline));
+    };
+    TRY(with_drbdsetup(volumes.front().minor));
+    std::vector<int> rest;
+    std::ranges::transform(std::span(volumes).subspan(1), std::back_inserter(rest),
+                           &KernelVolume::minor);
+    const std::size_t done = TRY(run_in_kernel(change, rest, deadline));
+    for (const int minor : std::span(rest).subspan(done)) {
+        TRY(with_drbdsetup(minor));
+    }
+    return {};
+}
+
 Status Drbd::promote_by(const std::vector<std::string>& role, const Deadline& deadline) {
     std::vector<std::string> words{"drbdadm"};
     words.insert(words.end(), role.begin(), role.end());
@@ -318,7 +348,9 @@ Status Drbd::promote_by(const std::vector<std::string>& role, const Deadline& de
 }
 
 Status Drbd::promote(const Deadline& deadline) {
-    return promote_by({"primary"}, deadline);
+    const auto volumes = many_volumes(deadline);
+    return volumes.empty() ? promote_by({"primary"}, deadline)
+                           : change_all(volumes, KernelCommand::primary, "primary", deadline);
 }
 
 Status Drbd::promote_stale(const Deadline& deadline) {
@@ -326,6 +358,9 @@ Status Drbd::promote_stale(const Deadline& deadline) {
 }
 
 Status Drbd::demote(const Deadline& deadline) {
+    if (const auto volumes = many_volumes(deadline); !volumes.empty()) {
+        return change_all(volumes, KernelCommand::secondary, "secondary", deadline);
+    }
     auto demoted = drbdadm("secondary", deadline);
     if (demoted || demoted.error().kind != ErrorKind::internal) {
         return demoted;
@@ -347,6 +382,9 @@ Status Drbd::fetch_marked(const Deadline& deadline) {
 }
 
 Status Drbd::resume_io(const Observation& seen, const Deadline& deadline) {
+    if (const auto volumes = many_volumes(deadline); !volumes.empty()) {
+        return change_all(volumes, KernelCommand::resume_io, "resume-io", deadline);
+    }
     for (const Volume& volume : seen.volumes) {
         const auto what = command({"drbdsetup", "resume-io", std::to_string(volume.minor)});
         TRY(outcome(what, runner_.run(what, deadline)));
@@ -364,9 +402,15 @@ Result<Options> Drbd::options(const Deadline& deadline) {
 Result<std::string> Drbd::generation(const Observation& seen, const Deadline& deadline) {
     const bool nine = is_drbd_9(seen);
     Generations all;
+    const auto known = many_volumes(deadline);
     for (const Volume& volume : seen.volumes) {
         if (volume.disk <= Disk::failed) {
             continue; // its metadata went with the disk
+        }
+        const auto same = std::ranges::find(known, volume.minor, &KernelVolume::minor);
+        if (const auto generation = same == known.end() ? std::nullopt : same->generation) {
+            all.emplace(volume.volume, *generation);
+            continue;
         }
         const auto what = nine ? command({"drbdsetup", "get-gi", resource_,
                                           std::to_string(seen.peers.front().node_id),

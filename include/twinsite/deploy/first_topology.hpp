@@ -9,7 +9,7 @@ namespace twinsite::deploy {
 struct InitRequest {
     std::string cluster = "twinsite";
     std::vector<std::string> sites{};            ///< SITE=HOST,...
-    std::vector<std::string> lun_ips{};          ///< SITE=IP
+    std::vector<std::string> lun_ips{};          ///< SITE=IP,...
     std::vector<std::string> pdus{};             ///< SITE=ADDRESS,...
     std::vector<std::string> outlets{};          ///< HOST=[ADDRESS:]OUTLET,...
     std::vector<std::string> bmcs{};             ///< HOST=ADDRESS
@@ -19,6 +19,7 @@ struct InitRequest {
         .user = {}, .auth = "SHA-256", .priv = "AES", .secret_file = {}, .priv_secret_file = {}};
     site::Bmc bmc{}; ///< without an address; user and password default to those of SNMP
     std::vector<std::string> portal_networks{}; ///< "CIDR,..." for each fabric, instead of LUN_IPS
+    std::int64_t link_mbit = 0;                 ///< between the sites; 0: unknown
 };
 
 /// The sites and their hosts, and nothing else. Errors: invalid_config.
@@ -26,6 +27,10 @@ Result<site::Topology> requested_hosts(const InitRequest& request);
 
 /// All that follows from the options alone. Errors: invalid_config.
 Result<site::Topology> requested_topology(const InitRequest& request);
+
+/// The storage nodes of SITE that can serve a LUN, the one with the most free space first.
+std::vector<const site::Node*> replica_hosts(const site::Topology& topology, const Reports& reports,
+                                             const std::string& site);
 
 /// The IP addresses that each host's name resolves to.
 using ResolvedNames = std::map<std::string, std::vector<std::string>>;

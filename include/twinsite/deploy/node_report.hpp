@@ -84,6 +84,8 @@ struct MirrorReport {
     Copy copy = Copy::unknown;
     Promoted promoted = Promoted::no;
     std::string error{}; ///< of an unknown one
+    /// Of a partly promoted one: the other volumes. Empty if they are not known.
+    std::vector<int> unpromoted{};
     bool operator==(const MirrorReport&) const = default;
 };
 

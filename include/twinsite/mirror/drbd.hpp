@@ -4,6 +4,7 @@
 #include <twinsite/base/deadline.hpp>
 #include <twinsite/base/result.hpp>
 #include <twinsite/mirror/decision.hpp>
+#include <twinsite/mirror/kernel.hpp>
 #include <twinsite/mirror/observation.hpp>
 #include <twinsite/process/command.hpp>
 
@@ -44,9 +45,9 @@ public:
     virtual Status promote_stale(const Deadline& deadline) = 0;
     /// One attempt. Errors: conflict when the device is held open.
     virtual Status demote(const Deadline& deadline) = 0;
-    /// Have the blocks that are marked as different fetched from the connected peer. Only for an
-    /// unpromoted side. 8.4 ends the connection for it and makes it anew, also when it has ended
-    /// already: a promoted peer then counts this copy as outdated, and does not have its node
+    /// Have the blocks that are marked as different fetched from the connected peer. A promoted
+    /// side sends them instead. 8.4 ends the connection for it and makes it anew, also when it has
+    /// ended already: a promoted peer then counts this copy as outdated, and does not have its node
     /// fenced. 9 would forget the marks of a peer that wrote nothing meanwhile: error
     /// conflict, with what an operator can do.
     virtual Status fetch_marked(const Deadline& deadline) = 0;
@@ -95,6 +96,12 @@ private:
     /// The same without drbdadm, which needs every resource's file. To 8.4 each volume has a role
     /// of its own, to 9 the resource has one.
     Status set_role(const std::vector<std::string>& role, const Deadline& deadline);
+    /// None unless there are several, and the kernel can be asked directly.
+    [[nodiscard]] std::vector<KernelVolume> many_volumes(const Deadline& deadline) const;
+    /// drbdsetup gets the first of VOLUMES, whose change may wait for the fence handler, and those
+    /// from the first failure on, which it explains.
+    Status change_all(const std::vector<KernelVolume>& volumes, KernelCommand change,
+                      const char* verb, const Deadline& deadline);
     Result<Observation> ask_drbdsetup(bool nine, const Deadline& deadline);
     Result<Observation> read_proc(const Deadline& deadline);
     /// Error not_installed: the module is 9 and the tools are known to be older.

@@ -57,6 +57,8 @@ public:
     Status write_files(bool force = false);
     /// Runs STEPS in order, until one fails.
     Status take(const std::vector<deploy::Step>& steps);
+    /// The same for steps that depend only on those of their own node. The nodes work in parallel.
+    Status take_per_node(const std::vector<deploy::Step>& steps);
     /// Any exit status is an Output.
     Result<process::Output> run(const deploy::Step& step);
 

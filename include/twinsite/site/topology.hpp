@@ -119,6 +119,7 @@ struct Mirror {
     std::string tiebreaker{};        ///< DRBD 9: a node that votes and has no copy; "" for none
     std::vector<MirrorPath> paths{}; ///< DRBD 9; none: over the nodes' storage addresses
     std::string secret_file{};       ///< shared secret that authenticates the peers; "" for none
+    std::int64_t resync_priority = 0;
     bool operator==(const Mirror&) const = default;
 };
 
@@ -271,6 +272,7 @@ struct Policy {
     /// A node with outlets and a BMC is fenced through the outlets first.
     bool pdu_before_bmc = false;
     bool ssh_trust = false;
+    bool spread_volumes = false;
     bool operator==(const Policy&) const = default;
 };
 

@@ -265,6 +265,11 @@ void describe(auto& file, MirrorOf of) {
                 .default_value = Mirror{}.resync_mib,
                 .option = "c-max-rate",
                 .help = "Bandwidth limit for resyncs on the inter-site link, in MiB per second"});
+    file.value("resync_priority", mirror.resync_priority,
+               {.high = 1000,
+                .help =
+                    "LUNs on the same nodes resynchronize one after the other, the highest "
+                    "priority first. If all have 0, their volumes take turns by device number"});
     file.value("al_extents", mirror.al_extents,
                {.low = 67,
                 .high = 6433,
@@ -671,6 +676,9 @@ void describe(auto& file, Policy& policy) {
     file.value("ssh_trust", policy.ssh_trust,
                {.help = "Let root on every member log in to all nodes, with keys that twinsite "
                         "manages, so that any member can manage the cluster"});
+    file.value("spread_volumes", policy.spread_volumes,
+               {.help = "Create a new VM's volumes on the storage node of its site that holds the "
+                        "least, and not always on the site's own LUN"});
     file.value("cpu_overcommit", policy.cpu_overcommit,
                {.low = 1,
                 .high = 100,

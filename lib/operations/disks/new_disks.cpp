@@ -347,11 +347,11 @@ bool NewDisks::erases() const {
 
 Status NewDisks::prepare() {
     TRY(machines_.record_absence());
-    TRY(machines_.take(pool_steps_));
-    TRY(machines_.take(deploy::pool_steps(topology_, machines_.reports())));
+    TRY(machines_.take_per_node(pool_steps_));
+    TRY(machines_.take_per_node(deploy::pool_steps(topology_, machines_.reports())));
     TRY(erase_new_disks(machines_, disks_));
     // Only now: erasing fails on a disk that the host uses, which must stay visible to its LVM.
-    TRY(machines_.take(filter_steps_));
+    TRY(machines_.take_per_node(filter_steps_));
     if (joins_) {
         machines_.look(Machines::Scope::storage);
         const auto steps = TRY(joining(proven_reports()));

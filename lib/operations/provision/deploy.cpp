@@ -246,7 +246,7 @@ private:
     }
 
     Status set_up_migration() {
-        TRY(machines_.take(migration_));
+        TRY(machines_.take_per_node(migration_));
         env_.reporter.activity(env_.node, "test the connections for live migration");
         site::Topology present = topology_;
         present.nodes = present_nodes(env_, topology_.nodes);

@@ -164,6 +164,19 @@ void report_new_hosts(Environment& env, const site::Topology& topology,
     }
 }
 
+void report_idle_storage(Environment& env, const site::Topology& topology,
+                         const deploy::Reports& reports) {
+    for (const std::string& site : topology.sites) {
+        const auto hosts = std::ssize(deploy::replica_hosts(topology, reports, site));
+        if (std::ranges::count(topology.luns, site, &site::Lun::home) < hosts) {
+            env.reporter.warning(fmt::format(
+                "notice: {0} has {1} storage nodes; to use them all, give {1} addresses "
+                "in --lun-ip {0}=IP,...",
+                site, hosts));
+        }
+    }
+}
+
 } // namespace
 
 Result<Locks> locks(Environment& /*env*/, const InitRequest& /*request*/) {
@@ -185,6 +198,7 @@ Result<Plan> plan(Environment& env, const InitRequest& request) {
         const Error& error = topology.error();
         return error.kind == ErrorKind::invalid_config ? bad_request(error) : fail(error);
     }
+    report_idle_storage(env, *topology, reports);
     if (!request.thick) {
         topology = deploy::with_thin_pools(*std::move(topology), reports);
     }

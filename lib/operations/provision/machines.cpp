@@ -13,6 +13,8 @@
 
 #include <algorithm>
 #include <array>
+#include <future>
+#include <list>
 #include <random>
 
 namespace twinsite::operations {
@@ -360,6 +362,21 @@ Status Machines::take(const std::vector<deploy::Step>& steps) {
     for (const deploy::Step& step : steps) {
         env_.reporter.activity(step.node, step.what);
         TRY(execute_node_command(env_, step));
+    }
+    return {};
+}
+
+Status Machines::take_per_node(const std::vector<deploy::Step>& steps) {
+    std::map<std::string, std::vector<deploy::Step>> by_node;
+    for (const deploy::Step& step : steps) {
+        by_node[step.node].push_back(step);
+    }
+    std::list<std::future<Status>> running;
+    for (const auto& each : by_node) {
+        running.push_back(std::async(std::launch::async, &Machines::take, this, each.second));
+    }
+    for (auto& each : running) {
+        TRY(each.get());
     }
     return {};
 }

@@ -6,6 +6,7 @@
 #include <twinsite/deploy/node_files.hpp>
 #include <twinsite/deploy/sync.hpp>
 #include <twinsite/deploy/volumes.hpp>
+#include <twinsite/site/lun_size.hpp>
 
 #include <fmt/format.h>
 
@@ -21,8 +22,12 @@ Status plan_drbd_reloads(Machines& machines, const std::string& node, bool volum
     deploy::Step installed = deploy::ask_for_differences(node);
     const bool drifted = !trim(TRY(machines.run(installed)).out).empty();
     const auto wanted = [&](const std::string& path) { return machines.file(node, path); };
-    for (const auto& each :
-         deploy::rehearsals(machines.reports().at(node), node, drifted, wanted)) {
+    deploy::NodeReport report = machines.reports().at(node);
+    const auto order = site::resync_order(machines.topology());
+    std::ranges::stable_sort(report.mirrors, {}, [&](const deploy::MirrorReport& mirror) {
+        return std::ranges::find(order, mirror.name, &site::Lun::name) - order.begin();
+    });
+    for (const auto& each : deploy::rehearsals(report, node, drifted, wanted)) {
         // In isolation a file always differs: drbdadm drops a resync-after that names another one.
         installed.program.argv.back() = each.look.program.argv.back();
         const auto output = TRY(machines.run(each.is_new ? each.look : installed));

@@ -15,6 +15,7 @@
 #include <twinsite/site/domain_edit.hpp>
 #include <twinsite/site/firmware_state.hpp>
 #include <twinsite/site/hardware_edit.hpp>
+#include <twinsite/site/lun_size.hpp>
 
 #include <fmt/format.h>
 
@@ -47,10 +48,36 @@ Status design_vm_disk(Environment& env, VmDesign& design, const std::string& nam
     return {};
 }
 
+/// FIRST, or another LUN of its site. One with a replica on a node that is down is the last choice.
+std::string spread_volume(Environment& env, const site::Topology& topology,
+                          const site::Lun& first) {
+    const site::NodeNames& absent = absent_nodes(env);
+    std::vector<const site::Lun*> candidates{&first};
+    for (const site::Lun& lun : topology.luns) {
+        if (lun.home == first.home && lun.target.clients.empty() &&
+            lun_for_new_volumes(topology, lun.home, lun.name) == lun.name) {
+            candidates.push_back(&lun);
+        }
+    }
+    std::erase_if(candidates, [&](const site::Lun* lun) {
+        return std::ranges::any_of(absent, [&](const auto& node) { return lun->has_member(node); });
+    });
+    const site::Lun* best = site::least_used_lun(topology, candidates);
+    return best == nullptr ? first.name : best->name;
+}
+
 /// A site without a LUN of its own may be serving those of a site that is down.
 Result<std::string> lun_for_site(Environment& env, const site::Topology& topology,
-                                 const std::string& site) {
+                                 const std::string& site, const std::string& vm) {
     auto own = lun_for_new_volumes(topology, site, site);
+    if (own && topology.policy.spread_volumes) {
+        for (const site::Lun& lun : topology.luns) { // an interrupted run may have chosen one
+            if (lun.home == site && std::ranges::count(lun.volumes, vm, &site::Volume::name) > 0) {
+                return lun.name;
+            }
+        }
+        return spread_volume(env, topology, *topology.lun(*own));
+    }
     if (own || std::ranges::count(topology.sites, site) == 0) {
         return own;
     }
@@ -72,9 +99,9 @@ Result<std::string> lun_for_site(Environment& env, const site::Topology& topolog
 Status design_vm_disks(Environment& env, VmDesign& design, const site::Topology& topology,
                        const AddVmRequest& add) {
     design.storage.topology = topology;
-    std::string first = add.site.empty()
-                            ? add.vm.luns.front()
-                            : TRY(lun_for_site(env, topology, add.site)) + "/" + add.vm.name;
+    std::string first = add.site.empty() ? add.vm.luns.front()
+                                         : TRY(lun_for_site(env, topology, add.site, add.vm.name)) +
+                                               "/" + add.vm.name;
     if (add.vm.config.empty() || !add.image.empty() || add.disk_mib > 0) {
         first = with_default_image(topology, first, add.vm.name);
     }

@@ -8,6 +8,7 @@
 #include <twinsite/site/check.hpp>
 #include <twinsite/site/domain_check.hpp>
 #include <twinsite/site/finding.hpp>
+#include <twinsite/site/lun_size.hpp>
 #include <twinsite/site/placement_rules.hpp>
 #include <twinsite/site/storage.hpp>
 #include <twinsite/site/topology.hpp>
@@ -359,10 +360,10 @@ std::vector<Finding> check_placement(const Topology& topology) {
 
 std::vector<Finding> check(const Topology& topology) {
     std::vector<Finding> findings = check_identities(topology);
-    for (auto part :
-         {check_values(topology), check_placement(topology), check_votes(topology),
-          check_placement_rules(topology), check_capacity(topology), check_grants(topology),
-          check_hypervisor(topology), check_migration_timeouts(topology)}) {
+    for (auto part : {check_values(topology), check_placement(topology), check_votes(topology),
+                      check_placement_rules(topology), check_capacity(topology),
+                      check_grants(topology), check_hypervisor(topology),
+                      check_migration_timeouts(topology), check_lun_sizes(topology)}) {
         findings.insert(findings.end(), part.begin(), part.end());
     }
     check_datastore_networks(topology, findings);

@@ -108,6 +108,7 @@ public:
 
     void run() {
         read_options(section_, resource_.options);
+        note_predecessor(section_);
         read_volumes(section_);
         name_others(section_);
         for (const DrbdStatement& part : section_.inside) {
@@ -145,7 +146,18 @@ private:
         for (const DrbdStatement& part : section.inside) {
             if (part.is_section && part.word(0) == "volume") {
                 read_options(part, resource_.options);
+                note_predecessor(part);
             }
+        }
+    }
+
+    void note_predecessor(const DrbdStatement& section) {
+        Options own;
+        read_options(section, own);
+        const std::string& after = own["disk resync-after"];
+        if (std::string name = after.substr(0, after.find('/'));
+            !name.empty() && name != resource_.name) {
+            resource_.follows.push_back(std::move(name));
         }
     }
 

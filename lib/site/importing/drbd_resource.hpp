@@ -43,8 +43,9 @@ using Options = std::map<std::string, std::string, std::less<>>; ///< "net proto
 struct DrbdResource {
     std::string name;
     std::vector<DrbdHost> hosts;
-    Options options; ///< its own
-    Options common;  ///< of the section common
+    Options options;                  ///< its own
+    Options common;                   ///< of the section common
+    std::vector<std::string> follows; ///< the other resources in its "resync-after" options
     bool by_linstor = false;
     bool of_nine = false; ///< it has words that only DRBD 9 knows
     std::string fault;    ///< why no LUN can be made of it, "" for none

@@ -73,6 +73,8 @@ bool is_device_of(std::string_view path, std::string_view name, const DrbdResour
 /// Copies, device, port and what the agent was told.
 void read_mirror(Working& work, Item& mirror, const DrbdResource* drbd, Lun& lun);
 
+/// Sets priorities where the LUNs resynchronize in another order than that of their devices.
+void read_resync_order(Working& work);
 /// Names the options of DRBD that twinsite's files for the LUNs say otherwise, or not at all.
 void compare_options(Working& work);
 

@@ -30,6 +30,7 @@ public:
         path_clones();
         mark_bonds();
         unused_drbd_resources();
+        read_resync_order(work_);
         compare_options(work_);
     }
 

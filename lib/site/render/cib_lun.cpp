@@ -4,6 +4,7 @@
 #include <twinsite/base/failback.hpp>
 #include <twinsite/base/text.hpp>
 #include <twinsite/site/ids.hpp>
+#include <twinsite/site/lun_size.hpp>
 #include <twinsite/site/storage.hpp>
 
 #include <fmt/format.h>
@@ -64,13 +65,17 @@ Xml mirror_clone(const Lun& lun, std::int64_t failback_delay) {
           lun.mirror.max_behind_mib == 0 ? "" : std::to_string(lun.mirror.max_behind_mib)},
          {"link_health", lun.mirror.link_health ? "true" : ""}});
     add_operations(
-        mirror, {{.name = "start", .timeout = "60s"},
-                 {.name = "promote", .timeout = "60s"},
-                 {.name = "demote", .timeout = "60s"},
-                 {.name = "stop", .timeout = "100s"},
-                 {.name = "notify", .timeout = "30s"},
-                 {.name = "monitor", .interval = "9s", .timeout = "20s", .role = "Promoted"},
-                 {.name = "monitor", .interval = "11s", .timeout = "20s", .role = "Unpromoted"}});
+        mirror,
+        {{.name = "start", .timeout = lun_timeout(lun, 60)},
+         {.name = "promote", .timeout = lun_timeout(lun, 60)},
+         {.name = "demote", .timeout = lun_timeout(lun, 60)},
+         {.name = "stop", .timeout = lun_timeout(lun, 100)},
+         {.name = "notify", .timeout = lun_timeout(lun, 30)},
+         {.name = "monitor", .interval = "9s", .timeout = lun_timeout(lun, 20), .role = "Promoted"},
+         {.name = "monitor",
+          .interval = "11s",
+          .timeout = lun_timeout(lun, 20),
+          .role = "Unpromoted"}});
     const std::string clone_id = mirror_clone_id(lun.name);
     Xml clone{"clone", {{"id", clone_id}}, {}};
     clone.add(std::move(mirror));

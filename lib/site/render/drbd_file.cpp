@@ -4,6 +4,7 @@
 
 #include <twinsite/base/canonical.hpp>
 #include <twinsite/base/text.hpp>
+#include <twinsite/site/lun_size.hpp>
 #include <twinsite/site/render.hpp>
 #include <twinsite/site/storage.hpp>
 #include <twinsite/site/times.hpp>
@@ -38,26 +39,36 @@ Members members_of(const Lun& lun) {
     return {nodes.begin(), nodes.end()};
 }
 
-/// Whose resync a volume of LUN waits for, as "        resync-after RESOURCE/VOLUME;"; "" for the
-/// first. Always a lower device number, so that no change of the topology ever closes a circle,
-/// which DRBD refuses.
-std::string resync_after(const Topology& topology, const Lun& lun, const Volume& volume) {
-    std::int64_t highest = -1;
-    std::string before;
-    for (const Lun& other : topology.luns) {
-        if (members_of(other) != members_of(lun)) {
-            continue;
-        }
-        for (const Volume& each : other.volumes) {
-            const std::int64_t minor = each.drbd_minor();
-            if (minor < volume.drbd_minor() && minor > highest) {
-                highest = minor;
-                before = fmt::format("        resync-after {}/{};\n", other.name,
-                                     other.drbd_volume(each));
+/// The volumes between the nodes of LUN, as they resynchronize: LUN by LUN if any has a priority,
+/// otherwise by device number.
+using ResyncQueue = std::vector<std::pair<const Lun*, const Volume*>>;
+
+ResyncQueue resync_queue(const Topology& topology, const Lun& lun) {
+    const Members members = members_of(lun);
+    ResyncQueue queue;
+    for (const Lun* other : resync_order(topology)) {
+        if (members_of(*other) == members) {
+            for (const Volume& volume : other->volumes) {
+                queue.emplace_back(other, &volume);
             }
         }
     }
-    return before;
+    if (!queue.empty() && queue.front().first->mirror.resync_priority == 0) {
+        std::ranges::stable_sort(queue, {},
+                                 [](const auto& each) { return each.second->drbd_minor(); });
+    }
+    return queue;
+}
+
+/// As "        resync-after RESOURCE/VOLUME;"; "" for the first.
+std::string resync_after(const ResyncQueue& queue, const Volume& volume) {
+    const auto own = std::ranges::find(queue, volume.device,
+                                       [](const auto& each) { return each.second->device; });
+    if (own == queue.begin() || own == queue.end()) {
+        return {};
+    }
+    const auto& [lun, before] = *std::prev(own);
+    return fmt::format("        resync-after {}/{};\n", lun->name, lun->drbd_volume(*before));
 }
 
 /// One disk after the other between the same two nodes; between others at the same time.
@@ -103,7 +114,7 @@ bool is_all_thin(const Topology& topology, const Lun& lun) {
     });
 }
 
-/// The wire carries corosync and iSCSI too. So a resync keeps little data under way
+/// The wire carries corosync and iSCSI too. So a resync keeps only 10 ms of data under way
 /// (c-fill-target), slows down while guests write (c-min-rate), and only one runs for each pair of
 /// nodes. csums-alg makes a resync skip what has the same checksum on both sides: only a strong one
 /// proves that it is the same; it pays after a crash, when whole extents count as changed.
@@ -114,12 +125,12 @@ std::string disk_section(const Topology& topology, const Lun& lun) {
                     "{}"
                     "        on-io-error detach;\n"
                     "        c-plan-ahead 20;\n"
-                    "        c-fill-target 1M;\n"
+                    "        c-fill-target {}M;\n"
                     "        c-min-rate {}M;\n"
                     "        c-max-rate {}M;\n"
                     "        resync-rate {}M;\n",
-                    is_nine(lun) ? "" : fencing(lun), std::max<std::int64_t>(1, rate / 4), rate,
-                    std::max<std::int64_t>(1, rate / 4));
+                    is_nine(lun) ? "" : fencing(lun), std::max<std::int64_t>(1, rate / 100),
+                    std::max<std::int64_t>(1, rate / 4), rate, std::max<std::int64_t>(1, rate / 4));
     if (is_all_thin(topology, lun)) {
         out += "        rs-discard-granularity 65536;\n"; // a resync must not allocate zeroes
     }
@@ -127,14 +138,14 @@ std::string disk_section(const Topology& topology, const Lun& lun) {
         out += fmt::format("        al-extents {};\n", lun.mirror.al_extents);
     }
     if (!lun.has_named_volumes()) {
-        out += resync_after(topology, lun, lun.volumes.front());
+        out += resync_after(resync_queue(topology, lun), lun.volumes.front());
     }
     return out + "    }\n";
 }
 
 /// What holds for a named volume on both nodes.
-std::string volume_section(const Topology& topology, const Lun& lun, const Volume& volume) {
-    const std::string after = resync_after(topology, lun, volume);
+std::string volume_section(const ResyncQueue& queue, const Volume& volume) {
+    const std::string after = resync_after(queue, volume);
     return fmt::format("    volume {} {{ # {}\n"
                        "        device {};\n"
                        "        meta-disk internal;\n"
@@ -215,7 +226,12 @@ std::string connection_sections(const Lun& lun, const std::vector<const Node*>& 
     return out;
 }
 
-std::string net_section(const Lun& lun, const std::string& secret) {
+/// A resync requests at most half of the buffers, of 4 KiB each, in every 100 ms.
+std::int64_t buffers_for(std::int64_t rate_mib) {
+    return std::clamp<std::int64_t>(64 * rate_mib, 8000, 131072);
+}
+
+std::string net_section(const Topology& topology, const Lun& lun, const std::string& secret) {
     std::string out = fmt::format("    net {{\n"
                                   "        protocol {};\n"
                                   "        ping-int {};\n"
@@ -230,9 +246,10 @@ std::string net_section(const Lun& lun, const std::string& secret) {
                                   "        verify-alg sha256;\n"
                                   "        csums-alg sha256;\n"
                                   "        csums-after-crash-only yes;\n"
-                                  "        max-buffers 8000;\n"
+                                  "        max-buffers {};\n"
                                   "        max-epoch-size 8000;\n",
-                                  lun.mirror.protocol, drbd_ping_interval_s, drbd_ping_timeout_ds);
+                                  lun.mirror.protocol, drbd_ping_interval_s, drbd_ping_timeout_ds,
+                                  buffers_for(share_of_wire(topology, lun)));
     if (is_nine(lun)) {
         out += fencing(lun);
     }
@@ -280,9 +297,13 @@ std::string render_drbd_resource(const Topology& topology, const Lun& lun,
                                   "resource {0} {{\n",
                                   lun.name, topology.cluster);
     out += is_nine(lun) ? options_section(lun) : "";
-    out += net_section(lun, secret) + disk_section(topology, lun) + handlers_section(lun, handler);
-    for (const Volume& volume : lun.volumes) {
-        out += lun.has_named_volumes() ? volume_section(topology, lun, volume) : "";
+    out += net_section(topology, lun, secret) + disk_section(topology, lun) +
+           handlers_section(lun, handler);
+    if (lun.has_named_volumes()) {
+        const ResyncQueue queue = resync_queue(topology, lun);
+        for (const Volume& volume : lun.volumes) {
+            out += volume_section(queue, volume);
+        }
     }
     std::vector<const Node*> nodes;
     for (const std::string& member : lun.members()) {

@@ -96,6 +96,35 @@ TEST_F(FirstTopology, portal_networks_give_multipath_luns_also_between_routed_si
     EXPECT_EQ(topology.nodes[1].storage_address, "2001:db8::2");
 }
 
+TEST_F(FirstTopology, every_pair_of_storage_nodes_gets_luns) {
+    reports["h2"].inventory.pools.push_back({"vg0", 900});
+    reports["h3"].inventory.pools.push_back({"vg0", 900});
+    const auto mirrors = [this] {
+        std::vector<std::string> all;
+        const site::Topology topology = result().value_or(site::Topology());
+        for (const site::Lun& lun : topology.luns) {
+            all.push_back(lun.name + " " + lun.members().at(0) + " " + lun.members().at(1));
+        }
+        return all;
+    };
+    EXPECT_THAT(mirrors(), ElementsAre("east h1 h4", "west h1 h4"));
+    request.lun_ips = {"east=2001:db8::101,2001:db8::103", "west=2001:db8::102,2001:db8::104"};
+    EXPECT_THAT(mirrors(), ElementsAre("east h1 h4", "east-2 h2 h3", "west h1 h4", "west-2 h2 h3"));
+
+    reports["h3"].inventory.pools.back().free_mib = 200; // the rest of a system disk
+    EXPECT_THAT(error(), HasSubstr("more addresses for west than it has storage nodes"));
+    request.lun_ips.clear();
+    request.portal_networks = {"2001:db8::/64"};
+    EXPECT_THAT(mirrors(), ElementsAre("east h1 h4", "west h1 h4", "east-2 h2 h4"));
+}
+
+TEST_F(FirstTopology, the_link_determines_the_resync_rate) {
+    EXPECT_EQ(result()->luns[0].mirror.resync_mib, 100);
+    request.link_mbit = 10'000;
+    EXPECT_EQ(result()->luns[0].mirror.resync_mib, 1070);
+    EXPECT_EQ(result()->migration.link_mbit, 10'000);
+}
+
 TEST_F(FirstTopology, detects_xen) {
     reports["h1"].xen.dom0 = true;
     EXPECT_THAT(error(), HasSubstr("Xen runs on h1, but not on h2, h3, h4"));

@@ -4,6 +4,7 @@
 
 #include <twinsite/base/text.hpp>
 #include <twinsite/site/ids.hpp>
+#include <twinsite/site/lun_size.hpp>
 
 #include <fmt/format.h>
 
@@ -137,9 +138,9 @@ Xml target_resource(const Lun& lun, int stickiness, const std::string& alua_role
          {"grant_port", custom_grant_port(lun)},
          {"clients", client_list(lun)},
          {"reservation_luns", volume_numbers(lun, lun.target.reservation_volumes)}});
-    add_operations(xml, {{.name = "start", .timeout = "60s"},
-                         {.name = "stop", .timeout = "100s"},
-                         {.name = "monitor", .interval = "10s", .timeout = "20s"}});
+    add_operations(xml, {{.name = "start", .timeout = lun_timeout(lun, 60)},
+                         {.name = "stop", .timeout = lun_timeout(lun, 100)},
+                         {.name = "monitor", .interval = "10s", .timeout = lun_timeout(lun, 20)}});
     add_pairs(xml, "meta_attributes", fmt::format("{}-meta_attributes", id),
               member_meta(stickiness));
     return xml;
