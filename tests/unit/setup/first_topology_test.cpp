@@ -102,6 +102,7 @@ TEST_F(FirstTopology, every_pair_of_storage_nodes_gets_luns) {
     const auto mirrors = [this] {
         std::vector<std::string> all;
         const site::Topology topology = result().value_or(site::Topology());
+        all.reserve(topology.luns.size());
         for (const site::Lun& lun : topology.luns) {
             all.push_back(lun.name + " " + lun.members().at(0) + " " + lun.members().at(1));
         }
