@@ -34,13 +34,14 @@ def copy_of(primitive, name):
 def replace_lun(group):
     """The nodes' kernel has no iptables for portblock. The address comes last instead, which also shuts initiators out."""
     address, target = group.findall("primitive")
-    ours, unit = parameters_of(target), copy_of(target, target.get("id").replace("target_", "unit_"))
-    number, _, device = ours["luns"].partition("=")
+    ours, units = parameters_of(target), []
+    for number, _, device in (lun.partition("=") for lun in ours["luns"].split()):
+        units.append(copy_of(target, target.get("id").replace("target_", f"unit{number}_")))
+        become(units[-1], "heartbeat:iSCSILogicalUnit", implementation="lio-t", target_iqn=ours["iqn"], lun=number, path=device)
     # Its default, 0.0.0.0:3260, makes no portal at all.
     become(target, "heartbeat:iSCSITarget", implementation="lio-t", iqn=ours["iqn"], portals="0.0.0.0:03260")
-    become(unit, "heartbeat:iSCSILogicalUnit", implementation="lio-t", target_iqn=ours["iqn"], lun=number, path=device)
     become(address, "heartbeat:IPaddr2", **parameters_of(address))
-    group[:] = [target, unit, address]
+    group[:] = [target, *units, address]
 
 
 def replace_fencing(device):
@@ -64,3 +65,20 @@ def configuration(cib_text):
         elif primitive.get("type") == "fence_netpdu":
             replace_fencing(primitive)
     return tree.tostring(cib.find("configuration"), encoding="unicode")
+
+
+def with_stock_luns(cib_text: str, lun: str, servers: tuple[str, ...]) -> str:
+    """Only LUN keeps running. Fencing remains, and nothing is probed on the nodes that have no replica."""
+    cib = tree.fromstring(cib_text)
+    for group in cib.iter("group"):
+        replace_lun(group)
+        if not group.get("id", "").endswith(lun):
+            group.insert(0, tree.fromstring("<meta_attributes id='off'><nvpair id='off-role' name='target-role' value='Stopped'/></meta_attributes>"))
+        for node in {each.get("uname") for each in cib.iterfind("configuration/nodes/node")} - set(servers):
+            cib.findall("configuration/constraints")[0].append(tree.Element("rsc_location", {
+                "id": f"{group.get('id')}-{node}", "rsc": group.get("id", ""), "node": str(node), "score": "-INFINITY", "resource-discovery": "never"}))
+    for primitive in cib.iterfind(".//primitive[@type='mirror']"):
+        become(primitive, "linbit:drbd", drbd_resource=parameters_of(primitive)["drbd_resource"])
+    for reference in cib.findall("configuration/tags/tag"):
+        cib.findall("configuration/tags")[0].remove(reference)
+    return tree.tostring(cib.findall("configuration")[0], encoding="unicode")

@@ -26,6 +26,10 @@ class Lab(life_cycle.Lab):
         """Runs LINE without showing it. Raises LabError if it fails."""
         return str(remote.call(on or self.admin, line, timeout=120).stdout.strip())
 
+    def script(self, text: str, on: Node | None = None) -> str:
+        """The same for a bash script that may take minutes."""
+        return str(remote.call(on or self.admin, "bash -es", input=f"{{\n{text}\n}} </dev/null\n", timeout=1200).stdout.strip())
+
     def findings(self) -> set[str]:
         """The codes of the warnings and errors of `twinsite status`."""
         return {each["code"] for each in self.query("status")["findings"] if each["severity"] != "notice"}
