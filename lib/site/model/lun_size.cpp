@@ -52,7 +52,7 @@ std::vector<Finding> check_lun_sizes(const Topology& topology) {
         if (const std::int64_t count = data_volumes(lun); count > most_tested_volumes) {
             findings.push_back(
                 {"lun-many-volumes", Severity::notice, fmt::format("/luns/{}/volumes", lun.name),
-                 fmt::format("{} has {} volumes, but failover is tested with up to {}", lun.name,
+                 fmt::format("{} has {} volumes, but a move is tested with at most {}", lun.name,
                              count, most_tested_volumes),
                  R"(Create further volumes on another LUN ("twinsite lun add").)"});
         }
