@@ -1,6 +1,6 @@
 twinsite_library(
   iscsi_target_agent
-  SOURCES description.cpp engine_choice.cpp grant_access.cpp grant_service.cpp health.cpp
+  SOURCES description.cpp engine_choice.cpp grant_access.cpp grant_service.cpp health.cpp login_gate.cpp
           reservation_store.cpp reserving_engine.cpp settings.cpp target_agent.cpp worker.cpp
   LINK twinsite_background_service twinsite_block twinsite_grant_service twinsite_mirror_stop_guard twinsite_ocf
        twinsite_target)

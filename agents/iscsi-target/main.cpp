@@ -1,5 +1,6 @@
 #include "agents/iscsi-target/engine_choice.hpp"
 #include "agents/iscsi-target/grant_service.hpp"
+#include "agents/iscsi-target/login_gate.hpp"
 #include "agents/iscsi-target/reserving_engine.hpp"
 #include "agents/iscsi-target/settings.hpp"
 #include "agents/iscsi-target/target_agent.hpp"
@@ -73,6 +74,7 @@ struct Assembly {
     iscsi_target::SystemLocalAddresses addresses;
     iscsi_target::LocalBackingWatch backing{run_directory, inspector};
     iscsi_target::GrantService grants{request, run_directory, tree, clock};
+    iscsi_target::LoginGate gate{run_directory, request.values.text("iqn"), tree, clock};
 };
 
 /// Whether ENGINE runs on this node; what does not run exports nothing. What cannot be told counts
@@ -120,7 +122,8 @@ ocf::Outcome look(Assembly& assembly, ocf::Outcome (TargetAgent::*action)()) {
                                          .addresses = assembly.addresses,
                                          .backing = assembly.backing,
                                          .progress = [](const std::string&) {},
-                                         .grants = &assembly.grants});
+                                         .grants = &assembly.grants,
+                                         .gate = &assembly.gate});
     return (agent.*action)();
 }
 
@@ -232,7 +235,7 @@ ocf::Outcome change(Assembly& assembly, ocf::Outcome (TargetAgent::*action)()) {
         {engine(assembly), assembly.network, assembly.addresses, assembly.backing,
          [&](const std::string& step) { files->note(step); },
          [&](const target::Specification& wanted) { return free_mirrors(assembly, wanted); },
-         &assembly.grants});
+         &assembly.grants, &assembly.gate});
     const bool explicitly = assembly.request.values.is_set("implementation");
     const iscsi_target::EngineNote note(run_directory, assembly.request.values.text("iqn"));
     if (explicitly && assembly.request.action == "start") {

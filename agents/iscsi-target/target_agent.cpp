@@ -1,6 +1,7 @@
 #include "agents/iscsi-target/target_agent.hpp"
 
 #include "agents/iscsi-target/grant_service.hpp"
+#include "agents/iscsi-target/login_gate.hpp"
 #include "agents/iscsi-target/settings.hpp"
 
 #include <twinsite/base/text.hpp>
@@ -51,6 +52,28 @@ void tell_of_unreadable_proof(const target::Specification& wanted) {
 
 } // namespace
 
+Result<target::Exported> TargetAgent::observe(const target::Specification& wanted, bool* gated) {
+    const auto changes = [&] { return adapters_.gate == nullptr ? 0 : adapters_.gate->changes(); };
+    const std::int64_t before = changes();
+    auto found = TRY(adapters_.engine.observe(wanted));
+    if (before % 2 == 1 || changes() != before) {
+        found.portals.resize(wanted.portals.size());
+        std::ranges::transform(wanted.portals, found.portals.begin(), &target::Portal::text);
+        if (gated != nullptr) {
+            *gated = true;
+        }
+    }
+    return found;
+}
+
+void TargetAgent::guard_logins(const target::Specification& wanted) {
+    if (const Status running =
+            adapters_.gate != nullptr ? adapters_.gate->keep_running(wanted) : Status();
+        !running) {
+        log::warning("cannot start the login gate: {}", running.error().message);
+    }
+}
+
 Outcome TargetAgent::monitor() {
     auto wanted = local_specification(request_);
     if (!wanted && wanted.error().kind == ErrorKind::not_found) {
@@ -59,7 +82,8 @@ Outcome TargetAgent::monitor() {
     if (!wanted) {
         return Outcome::of(wanted.error());
     }
-    const auto found = adapters_.engine.observe(*wanted);
+    bool gated = false;
+    const auto found = observe(*wanted, &gated);
     if (!found) {
         return Outcome::of(found.error());
     }
@@ -77,6 +101,11 @@ Outcome TargetAgent::monitor() {
         break;
     }
     const auto secrets = read_secrets(*wanted, request_.values);
+    guard_logins(*wanted);
+    if (gated && target::differences(*wanted, *found).empty()) {
+        return Outcome::of(ExitCode::degraded,
+                           "new logins are refused while the mirror suspends I/O");
+    }
     return judge(*wanted, *found, secrets);
 }
 
@@ -166,7 +195,7 @@ Outcome TargetAgent::start() {
     if (auto secrets = read_secrets(*wanted, request_.values); !secrets) {
         return Outcome::of(secrets.error());
     }
-    const auto before = adapters_.engine.observe(*wanted);
+    const auto before = observe(*wanted);
     if (before && before->presence == Presence::ours &&
         target::differences(*wanted, *before).empty()) {
         return serving(*wanted);
@@ -184,7 +213,7 @@ Outcome TargetAgent::start() {
         tell_of_unreadable_proof(*wanted);
     }
     adapters_.progress("verifying the result");
-    const auto after = adapters_.engine.observe(*wanted);
+    const auto after = observe(*wanted);
     if (!after) {
         return undone(wanted->iqn, Outcome::of(after.error()));
     }
@@ -206,6 +235,7 @@ Status TargetAgent::serve_grants(const target::Specification& wanted) {
 }
 
 Outcome TargetAgent::serving(const target::Specification& wanted) {
+    guard_logins(wanted);
     if (const auto served = serve_grants(wanted); !served) {
         log::error("{}", served.error().message);
     }
@@ -213,6 +243,7 @@ Outcome TargetAgent::serving(const target::Specification& wanted) {
 }
 
 Status TargetAgent::export_luns(target::Specification wanted) {
+    TRY(adapters_.gate != nullptr ? adapters_.gate->stop(request_.deadline) : Status());
     if (adapters_.grants != nullptr) {
         adapters_.progress("reading the grant record");
         TRY(adapters_.grants->stop());
@@ -239,7 +270,7 @@ Outcome TargetAgent::reload() {
     if (const auto secrets = read_secrets(*wanted, request_.values); !secrets) {
         log::warning("{}", secrets.error().message); // as monitor says; LUNs need no password
     }
-    const auto before = adapters_.engine.observe(*wanted);
+    const auto before = observe(*wanted);
     if (!before) {
         return Outcome::of(before.error());
     }
@@ -250,13 +281,16 @@ Outcome TargetAgent::reload() {
         !ended) {
         return Outcome::of(ended.error());
     }
+    if (adapters_.gate != nullptr) { // otherwise it keeps watching the former LUNs
+        static_cast<void>(adapters_.gate->interrupt(request_.deadline));
+    }
     static_cast<void>(adapters_.free_mirrors(target::missing_luns(*wanted, *before)));
     if (const auto changed = adapters_.engine.change_luns(*wanted, *before, adapters_.progress);
         !changed) {
         return Outcome::of(changed.error());
     }
     adapters_.progress("verifying the result");
-    const auto after = adapters_.engine.observe(*wanted);
+    const auto after = observe(*wanted);
     if (!after) {
         return Outcome::of(after.error());
     }
@@ -280,6 +314,11 @@ Outcome TargetAgent::stop() {
         // start refuses it, so nothing runs under it; an error would cost every node its power.
         log::warning("nothing to stop: parameter iqn: {}", valid.error().message);
         return Outcome::ok();
+    }
+    if (const auto ended =
+            adapters_.gate != nullptr ? adapters_.gate->stop(request_.deadline) : Status();
+        !ended) {
+        return Outcome::of(ended.error());
     }
     if (adapters_.grants != nullptr) {
         adapters_.progress("stopping the grant service");

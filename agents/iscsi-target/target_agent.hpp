@@ -12,6 +12,7 @@
 namespace twinsite::iscsi_target {
 
 class GrantService;
+class LoginGate;
 
 /// What the agent works with; all of it outlives the agent.
 struct Adapters {
@@ -24,6 +25,7 @@ struct Adapters {
     std::function<bool(const target::Specification&)> free_mirrors =
         [](const target::Specification&) { return false; };
     const GrantService* grants = nullptr; ///< without it, no grant is issued or honored
+    const LoginGate* gate = nullptr;
 };
 
 class TargetAgent {
@@ -40,6 +42,11 @@ public:
     ocf::Outcome validate();
 
 private:
+    /// Portals that the login gate has closed count as present, and set GATED.
+    Result<target::Exported> observe(const target::Specification& wanted, bool* gated = nullptr);
+    /// A failure is only logged.
+    void guard_logins(const target::Specification& wanted);
+
     /// SECRETS: whether WANTED's passwords could be read.
     ocf::Outcome judge(const target::Specification& wanted, const target::Exported& found,
                        const Status& secrets);

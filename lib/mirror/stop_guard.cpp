@@ -23,18 +23,6 @@ constexpr Milliseconds manual_suspension_wait{10'000};
 constexpr Milliseconds stop_reserve{20'000};
 constexpr Milliseconds relief_timeout{15'000};
 
-std::set<int> drbd_minors(const std::vector<std::string>& devices) {
-    std::set<int> minors;
-    for (const std::string& device : devices) {
-        struct stat info {};
-        if (device.starts_with("/dev/") && ::stat(device.c_str(), &info) == 0 &&
-            S_ISBLK(info.st_mode) && std::cmp_equal(major(info.st_rdev), drbd_major)) {
-            minors.insert(static_cast<int>(minor(info.st_rdev)));
-        }
-    }
-    return minors;
-}
-
 /// One stop, from the first time that it is found waiting.
 class WaitingStop {
 public:
@@ -130,6 +118,18 @@ private:
 };
 
 } // namespace
+
+std::set<int> drbd_minors(const std::vector<std::string>& devices) {
+    std::set<int> minors;
+    for (const std::string& device : devices) {
+        struct stat info {};
+        if (device.starts_with("/dev/") && ::stat(device.c_str(), &info) == 0 &&
+            S_ISBLK(info.st_mode) && std::cmp_equal(major(info.st_rdev), drbd_major)) {
+            minors.insert(static_cast<int>(minor(info.st_rdev)));
+        }
+    }
+    return minors;
+}
 
 Relief relief_for(const Observation& seen, Handover::State handover, Milliseconds waited,
                   Milliseconds left) {

@@ -8,10 +8,14 @@
 
 #include <functional>
 #include <future>
+#include <set>
 #include <string>
 #include <vector>
 
 namespace twinsite::mirror {
+
+/// Of those among DEVICES that are DRBD's.
+std::set<int> drbd_minors(const std::vector<std::string>& devices);
 
 enum class Relief {
     none,   ///< I/O runs, or may still resume in time

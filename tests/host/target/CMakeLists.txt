@@ -16,3 +16,7 @@ add_test(NAME scenarios.multipath_host
          COMMAND ${PROJECT_SOURCE_DIR}/lab/node-run --full --install ${PROJECT_BINARY_DIR} --share ${CMAKE_CURRENT_SOURCE_DIR}
                  --disk 64 --timeout 500 -- /lab/share/scenario "python3 -B /lab/share/multipath.py")
 set_tests_properties(scenarios.multipath_host PROPERTIES LABELS scenarios TIMEOUT 600)
+add_test(NAME host.SuspendedTarget
+         COMMAND ${PROJECT_SOURCE_DIR}/lab/node-run --install ${PROJECT_BINARY_DIR} --share ${CMAKE_CURRENT_SOURCE_DIR}
+                 --disk 64 --timeout 300 -- /lab/share/scenario "python3 -B /lab/share/suspended.py")
+set_tests_properties(host.SuspendedTarget PROPERTIES LABELS host TIMEOUT 400)
