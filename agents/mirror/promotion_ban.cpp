@@ -119,6 +119,14 @@ Result<std::optional<Ban>> read_ban(std::string_view resource, std::string_view 
     return std::optional(std::move(ban));
 }
 
+bool has_resyncs_ahead(const Observation& seen) {
+    const auto several = [](const auto& volumes) {
+        return std::ranges::count_if(
+                   volumes, [](const auto& each) { return each.disk == Disk::inconsistent; }) > 1;
+    };
+    return several(seen.volumes) || (seen.peers.size() == 1 && several(seen.peers.front().volumes));
+}
+
 Result<bool> lift_ban_when_whole(std::string_view resource, const std::string& node,
                                  LocalReplica& mirror, process::CommandRunner& runner, Clock& clock,
                                  const Deadline& deadline) {
@@ -127,11 +135,12 @@ Result<bool> lift_ban_when_whole(std::string_view resource, const std::string& n
         return false;
     }
     // The kernel calls its handler a moment before it shows the new state.
-    const bool whole =
-        poll_until(clock, deadline.within(clock, Milliseconds(3000)), Milliseconds(100), [&] {
-            const auto seen = mirror.observe(deadline);
-            return seen && vouches_for(*seen, node);
-        });
+    bool whole = false;
+    poll_until(clock, deadline.within(clock, Milliseconds(3000)), Milliseconds(100), [&] {
+        const auto seen = mirror.observe(deadline);
+        whole = seen && vouches_for(*seen, node);
+        return whole || (seen && has_resyncs_ahead(*seen));
+    });
     if (!whole) {
         return fail(ErrorKind::conflict, "the mirror is not in sync");
     }

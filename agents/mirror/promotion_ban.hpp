@@ -63,4 +63,7 @@ Result<bool> lift_ban_when_whole(std::string_view resource, const std::string& n
                                  LocalReplica& mirror, process::CommandRunner& runner, Clock& clock,
                                  const Deadline& deadline);
 
+/// Whether more than the volume that is just finishing has yet to be resynchronized.
+bool has_resyncs_ahead(const Observation& seen);
+
 } // namespace twinsite::mirror

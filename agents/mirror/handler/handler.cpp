@@ -403,6 +403,12 @@ int Handler::run() {
         return call_.review ? review() : fence_peer();
     }
     if (call_.event == "after-resync-target") {
+        // It is called for each volume, and the next one waits for it.
+        if (const auto seen =
+                adapters_.mirror.observe(Deadline::after(adapters_.clock, one_question));
+            seen && has_resyncs_ahead(*seen)) {
+            return 0;
+        }
         end_doubts();
         return unfence(call_.own_node);
     }

@@ -127,6 +127,19 @@ TEST_F(Unfencing, each_event_lifts_the_ban_of_the_side_it_speaks_of) {
     EXPECT_EQ(lifted_by("after-resync-target", "rz2-a"), 0U);
 }
 
+TEST_F(Unfencing, a_volume_does_not_wait_for_the_resyncs_that_wait_for_it) {
+    set({{"DRBD_RESOURCE", "red"}, {"DRBD_PEER", "rz2-a"}});
+    BannedCluster cluster;
+    testing::FakeMirror drbd;
+    drbd.now = testing::FakeMirror::connected(Role::secondary, Role::primary);
+    drbd.now.volumes.push_back({1, 8, Disk::inconsistent});
+    drbd.now.volumes.push_back({2, 9, Disk::inconsistent});
+    HandlerCall call = called("after-resync-target").value();
+    call.own_node = cluster.banned = "rz1-a";
+    EXPECT_EQ(handle(call, drbd, cluster), 0);
+    EXPECT_THAT(cluster.lifted, ::testing::IsEmpty());
+}
+
 /// Seen in the lab: the promoted side died between the end of a resync and the next monitor.
 TEST_F(Unfencing, a_resync_ends_the_doubt_about_a_copy_only_when_that_has_everything) {
     const MemoryFile file(scratch.path() / "state", scratch.path() / "run", "red");
