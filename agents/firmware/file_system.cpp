@@ -5,6 +5,9 @@
 #include <twinsite/log/log.hpp>
 
 #define FUSE_USE_VERSION 31
+#include <twinsite/base/file.hpp>
+#include <twinsite/xml/document.hpp>
+
 #include <fuse3/fuse.h>
 #include <fuse3/fuse_lowlevel.h>
 
@@ -28,6 +31,7 @@ struct File {
 
 struct Tree {
     Writer& writer;
+    std::string status_file;
     std::map<std::string, File, std::less<>> files{};
     FlashWrites flash{};
     std::mutex mutex{}; ///< never held while waiting for storage
@@ -55,9 +59,32 @@ int with_file(const char* path, const std::function<int(File&)>& action) {
     return found == tree().files.end() ? -ENOENT : action(found->second);
 }
 
+/// "STATE/REASON", or "" if libvirt has no such domain.
+std::string domain_state(const std::string& status_file) {
+    const auto document = xml::parse(read_file(status_file).value_or(""));
+    const xml::Element status = document ? xml::root_of(*document) : xml::Element();
+    return status ? status.attribute("state") + "/" + status.attribute("reason") : "";
+}
+
+/// While the guest is paused for a migration, swtpm writes only for its own sake: as it receives
+/// the state, or as it exits.
+bool postpone_tpm_state(const char* path) {
+    const std::string& status_file = tree().status_file;
+    const std::string state = status_file.empty() ? "" : domain_state(status_file);
+    if (state != "paused/migration" && !state.starts_with("paused/post-copy")) {
+        return false;
+    }
+    return with_file(path, [&](const File& file) {
+               tree().writer.postpone(file.content, [status_file] {
+                   return domain_state(status_file).starts_with("running/");
+               });
+               return 0;
+           }) == 0;
+}
+
 int make_durable(const char* path) {
     const auto part = part_at(path == nullptr ? "" : path);
-    if (!part) {
+    if (!part || (part == Part::tpm && postpone_tpm_state(path))) {
         return 0;
     }
     const Part which = *part;
@@ -257,8 +284,8 @@ void populate(Tree& mounted, const State& state) {
 } // namespace
 
 Status serve_files(const std::string& directory, const State& state, Writer& writer,
-                   const std::function<void()>& mounted) {
-    Tree files{writer};
+                   const std::string& status_file, const std::function<void()>& mounted) {
+    Tree files{writer, status_file};
     populate(files, state);
     fuse_args arguments{};
     const ScopeExit free_arguments([&] { fuse_opt_free_args(&arguments); });

@@ -15,8 +15,10 @@ inline Destination destination_of(const Attachment& attachment) {
     return {attachment.name(), [attachment] { return open_volume(attachment); }};
 }
 
-/// Mounts STATE, calls MOUNTED, and returns once DIRECTORY has been unmounted.
+/// Mounts STATE, calls MOUNTED, and returns once DIRECTORY has been unmounted. With a STATUS_FILE
+/// of libvirt, the TPM's state is not stored while that says that another host may be running the
+/// guest.
 Status serve_files(const std::string& directory, const State& state, Writer& writer,
-                   const std::function<void()>& mounted);
+                   const std::string& status_file, const std::function<void()>& mounted);
 
 } // namespace twinsite::firmware

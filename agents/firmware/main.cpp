@@ -73,7 +73,8 @@ void prepare_server() {
     ::setenv("LIBISCSI_TCP_KEEPINTVL", "1", 0);
 }
 
-[[noreturn]] void run_server(const Attachment& attachment, FileDescriptor parent) {
+[[noreturn]] void run_server(const Attachment& attachment, const std::string& status_file,
+                             FileDescriptor parent) {
     prepare_server();
     const process::BackgroundService service(firmware_state::program,
                                              {CAP_SYS_ADMIN, CAP_DAC_OVERRIDE}); // for the mount
@@ -90,7 +91,7 @@ void prepare_server() {
         ::mkdir(directory.parent_path().c_str(), 0711);
         ::mkdir(directory.c_str(), 0711);
         return firmware::serve_files(directory, state,
-                                     writer.emplace(destination_of(attachment), state),
+                                     writer.emplace(destination_of(attachment), state), status_file,
                                      [&] { reply(mounted_reply); });
     });
     if (!served) {
@@ -100,7 +101,7 @@ void prepare_server() {
     std::_Exit(served ? EXIT_SUCCESS : EXIT_FAILURE);
 }
 
-Status start_server(const Attachment& attachment) {
+Status start_server(const Attachment& attachment, const std::string& status_file) {
     const FileDescriptor lock = TRY(unmount(attachment));
     std::array<int, 2> ends{};
     if (::pipe2(ends.data(), O_CLOEXEC) != 0) {
@@ -108,8 +109,9 @@ Status start_server(const Attachment& attachment) {
     }
     const FileDescriptor reading(ends[0]);
     FileDescriptor writing(ends[1]);
-    const pid_t server = TRY(process::fork_background(
-        {lock.get(), writing.get()}, [&] { run_server(attachment, std::move(writing)); }));
+    const pid_t server = TRY(process::fork_background({lock.get(), writing.get()}, [&] {
+        run_server(attachment, status_file, std::move(writing));
+    }));
     writing.reset();
     pollfd waiting{reading.get(), POLLIN, 0};
     std::array<char, 1024> reply{};
@@ -131,11 +133,14 @@ Status switch_volume(const Attachment& attachment) {
     return {};
 }
 
-Status check_installed_swtpm() {
-    const SystemClock clock;
-    return process::SystemCommandRunner()
-        .run_ok({{"swtpm", "--version"}, {}, {}}, Deadline::after(clock, version_timeout))
-        .and_then(firmware::check_swtpm_version);
+/// The status file for serve_files(), if the installed swtpm needs one.
+Result<std::string> check_installed_swtpm(const Attachment& attachment) {
+    const std::string version = TRY(process::SystemCommandRunner().run_ok(
+        {{"swtpm", "--version"}, {}, {}}, Deadline::after(SystemClock(), version_timeout)));
+    TRY(firmware::check_swtpm_version(version));
+    return firmware::saves_state_on_exit(version)
+               ? fmt::format("/run/libvirt/qemu/{}.xml", attachment.domain)
+               : "";
 }
 
 Status perform(std::string_view verb) {
@@ -148,8 +153,9 @@ Status perform(std::string_view verb) {
     }
     if (verb == "prepare") {
         TRY(firmware::check_state_paths(domain));
-        TRY(attachment->uses_swtpm ? check_installed_swtpm() : Status());
-        return start_server(*attachment);
+        return start_server(
+            *attachment,
+            TRY(attachment->uses_swtpm ? check_installed_swtpm(*attachment) : std::string()));
     }
     return verb == "switch" ? switch_volume(*attachment)
                             : unmount(*attachment).map([](const FileDescriptor&) {});

@@ -51,8 +51,21 @@ Writer::~Writer() {
 }
 
 void Writer::submit(Part part, const std::string& content) {
-    const auto index = static_cast<std::size_t>(part);
     const std::scoped_lock lock(mutex_);
+    enqueue(part, content);
+}
+
+void Writer::postpone(std::string content, std::function<bool()> is_due) {
+    const std::scoped_lock lock(mutex_);
+    postponed_ = std::move(content);
+    is_due_ = std::move(is_due);
+}
+
+void Writer::enqueue(Part part, const std::string& content) {
+    const auto index = static_cast<std::size_t>(part);
+    if (part == Part::tpm) {
+        is_due_ = nullptr;
+    }
     if (state_.at(index) != content) {
         state_.at(index) = content;
         ++submitted_.at(index);
@@ -121,9 +134,13 @@ void Writer::run() {
         if (failing) {
             changed_.wait_for(lock, writer_retry_interval, [this] { return stopping_; });
         }
-        const bool idle = !changed_.wait_for(lock, writer_idle_time, has_work);
+        const bool idle =
+            !changed_.wait_for(lock, is_due_ ? writer_cancel_interval : writer_idle_time, has_work);
         if (stopping_) {
             return;
+        }
+        if (is_due_ && is_due_()) {
+            enqueue(Part::tpm, postponed_);
         }
         lock.unlock();
         const std::scoped_lock io(io_mutex_);

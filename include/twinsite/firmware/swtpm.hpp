@@ -7,8 +7,10 @@
 
 namespace twinsite::firmware {
 
-/// PRINTED is the output of "swtpm --version". From 0.8 on, swtpm saves its state when it exits, so
-/// the source of a migration would overwrite what the destination has written.
+/// PRINTED is the output of "swtpm --version". Another version may store its state differently.
 Status check_swtpm_version(std::string_view printed);
+
+/// From 0.8 on, so the source of a migration would overwrite what the destination has written.
+bool saves_state_on_exit(std::string_view printed);
 
 } // namespace twinsite::firmware

@@ -44,6 +44,8 @@ public:
 
     /// The write is retried until it succeeds, like that of a guest's disk.
     void submit(Part part, const std::string& content);
+    /// Submits the TPM's CONTENT once IS_DUE says so, unless other content has replaced it by then.
+    void postpone(std::string content, std::function<bool()> is_due);
     /// Until all that was submitted for PART is durable (true), or CANCELLED says so.
     [[nodiscard]] bool wait(Part part, const std::function<bool()>& cancelled);
     /// Writes the whole state to NEXT and continues there. After an error, nothing has changed.
@@ -52,6 +54,8 @@ public:
 private:
     void run();
     Status write_pending();
+    /// With mutex_ held.
+    void enqueue(Part part, const std::string& content);
 
     std::timed_mutex io_mutex_; ///< of the next two; locked before mutex_
     Destination destination_;
@@ -62,6 +66,8 @@ private:
     State state_;
     std::array<std::uint64_t, 2> submitted_{};
     std::array<std::uint64_t, 2> durable_{};
+    std::string postponed_;
+    std::function<bool()> is_due_; ///< empty if nothing is postponed
     bool stopping_ = false;
     std::thread thread_;
 };

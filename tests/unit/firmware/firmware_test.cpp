@@ -1,3 +1,4 @@
+#include <twinsite/base/deadline.hpp>
 #include <twinsite/base/format_version.hpp>
 #include <twinsite/firmware/attachment.hpp>
 #include <twinsite/firmware/writer.hpp>
@@ -8,6 +9,8 @@
 #include <gmock/gmock.h>
 
 #include <algorithm>
+#include <atomic>
+#include <future>
 
 namespace twinsite::firmware {
 namespace {
@@ -156,6 +159,27 @@ TEST(FirmwareWriter, acknowledges_nothing_until_a_volume_has_it) {
     EXPECT_FALSE(writer.switch_to({"second", down}));
     EXPECT_TRUE(writer.switch_to({"second", [] { return std::make_unique<MemoryVolume>(); }}));
     EXPECT_TRUE(writer.wait(Part::tpm, [polls = 0]() mutable { return ++polls > 300; }));
+}
+
+TEST(FirmwareWriter, stores_a_postponed_state_only_when_it_is_due) {
+    std::atomic<bool> due = false;
+    std::atomic<int> questions = 0;
+    std::promise<void> opened;
+    std::once_flag once;
+    Writer writer({"volume",
+                   [&] {
+                       std::call_once(once, [&] { opened.set_value(); });
+                       return std::make_unique<MemoryVolume>();
+                   }},
+                  {"variables", "old"});
+    writer.postpone("at exit", [&] { return ++questions > 2 && due; });
+    const auto write = opened.get_future();
+    SystemClock clock;
+    ASSERT_TRUE(poll_until(clock, Deadline::after(clock, Milliseconds(60'000)), Milliseconds(10),
+                           [&] { return questions > 3; }));
+    EXPECT_EQ(write.wait_for(Milliseconds(0)), std::future_status::timeout);
+    due = true;
+    EXPECT_EQ(write.wait_for(Milliseconds(60'000)), std::future_status::ready);
 }
 
 std::string domain_with_firmware(std::string_view prefix, std::string_view tpm = "2.0") {

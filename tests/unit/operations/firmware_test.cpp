@@ -130,7 +130,7 @@ TEST(FirmwareVolumes, vm_add_refuses_what_would_lose_the_state) {
         add.firmware_volume = used;
         EXPECT_THAT(refusal(add), HasSubstr(used));
     }
-    for (const char* version : {"0.8.0", "0.10.1", "0.70.0", ""}) {
+    for (const char* version : {"0.6.2", "0.11.0", "0.70.0", ""}) {
         hosts.swtpm_version = version;
         EXPECT_THAT(refusal(uefi_vm()), HasSubstr("h1: the TPM requires swtpm 0.7"));
     }
