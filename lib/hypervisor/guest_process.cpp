@@ -1,3 +1,4 @@
+#include "lib/hypervisor/patient_scan.hpp"
 #include "lib/hypervisor/process_folder.hpp"
 #include "lib/hypervisor/resource_mark.hpp"
 #include "lib/hypervisor/status_files.hpp"
@@ -105,7 +106,7 @@ Result<Found> named_by(const fs::path& pid_file, const fs::path& proc, const IsW
 
 /// Not those in OTHERS, which are known to be something else.
 Result<Found> among_all(const fs::path& proc, const IsWanted& wanted, const GuestOwners& owners,
-                        const std::set<pid_t>& others = {}) {
+                        ScanSteps& steps, const std::set<pid_t>& others = {}) {
     std::error_code error;
     Status all_readable;
     for (fs::directory_iterator entry(proc, error); !error && entry != fs::directory_iterator();
@@ -115,6 +116,7 @@ Result<Found> among_all(const fs::path& proc, const IsWanted& wanted, const Gues
             continue;
         }
         auto found = ProcessFolder(proc, *pid).match(wanted, owners);
+        ++steps;
         if (found && *found) {
             return found;
         }
@@ -208,19 +210,22 @@ Result<std::optional<GuestProcess>> QemuProcesses::find(const DomainIdentity& id
     if (auto found = glance(identity); found) {
         return found;
     }
-    auto found = bounded_by_files<Found>(folders_.proc.string(), [folders = folders_, identity] {
-        return among_all(folders.proc, guest_of(identity), owners_by(folders, identity));
-    });
+    auto found = scan_patiently<Found>(
+        folders_.proc.string(), [folders = folders_, identity](ScanSteps& steps) {
+            return among_all(folders.proc, guest_of(identity), owners_by(folders, identity), steps);
+        });
     if (found || found.error().kind != ErrorKind::timeout) {
         return found;
     }
     // Another guest that hangs says nothing about this one.
-    return bounded_by_files<Found>(folders_.proc.string(), [folders = folders_, identity] {
-        const auto others = processes_of_others(
-            read_status_files(folders.pid_files),
-            [&](const StatusEntry& entry) { return !same_domain(entry.identity, identity); });
-        return among_all(folders.proc, guest_of(identity), owners_by(folders, identity), others);
-    });
+    return scan_patiently<Found>(
+        folders_.proc.string(), [folders = folders_, identity](ScanSteps& steps) {
+            const auto others = processes_of_others(
+                read_status_files(folders.pid_files),
+                [&](const StatusEntry& entry) { return !same_domain(entry.identity, identity); });
+            return among_all(folders.proc, guest_of(identity), owners_by(folders, identity), steps,
+                             others);
+        });
 }
 
 Status QemuProcesses::signal(const DomainIdentity& identity, KillMode mode) {
@@ -236,9 +241,9 @@ Status QemuProcesses::signal(const DomainIdentity& identity, KillMode mode) {
 }
 
 Result<bool> QemuProcesses::any(std::string_view resource) {
-    return bounded_by_files<Found>(
+    return scan_patiently<Found>(
                folders_.proc.string(),
-               [folders = folders_, name = mark_name(resource)] {
+               [folders = folders_, name = mark_name(resource)](ScanSteps& steps) {
                    GuestOwners owners = owners_by(folders);
                    const auto entries = read_status_files(folders.pid_files);
                    for (const StatusEntry& entry : entries) {
@@ -249,7 +254,7 @@ Result<bool> QemuProcesses::any(std::string_view resource) {
                    const auto others = processes_of_others(entries, [&](const StatusEntry& entry) {
                        return !entry.marked_for.empty() && entry.marked_for != name;
                    });
-                   return among_all(folders.proc, is_some_guest, owners, others);
+                   return among_all(folders.proc, is_some_guest, owners, steps, others);
                })
         .map([](const Found& found) { return found.has_value(); });
 }

@@ -48,6 +48,13 @@ char state_in(const std::string& stat) {
     return close == std::string::npos || close + 2 >= stat.size() ? '?' : stat[close + 2];
 }
 
+/// PF_KTHREAD in the ninth field. A storage host has hundreds of them.
+bool is_kernel_thread(const std::string& stat) {
+    constexpr std::int64_t flag = 0x200000;
+    const auto fields = split(std::string_view(stat).substr(stat.rfind(')') + 1));
+    return fields.size() > 6 && (parse_integer(fields[6], 0, INT64_MAX).value_or(0) & flag) != 0;
+}
+
 bool gone(const Error& error) {
     return error.kind == ErrorKind::not_found || error.error_number == ESRCH;
 }
@@ -88,7 +95,7 @@ Result<std::optional<GuestProcess>> ProcessFolder::match(const IsWanted& wanted,
     if (!stat) {
         return absent_or(stat.error());
     }
-    if (is_in_a_container() || (usual && acts_for_another(owners))) {
+    if (is_kernel_thread(*stat) || is_in_a_container() || (usual && acts_for_another(owners))) {
         return std::nullopt;
     }
     if (command_line->empty()) {

@@ -1,9 +1,12 @@
+#include "lib/hypervisor/patient_scan.hpp"
 #include "tests/support/scratch_directory.hpp"
 
 #include <twinsite/hypervisor/guest_process.hpp>
 
 #include <gtest/gtest.h>
 #include <unistd.h>
+
+#include <thread>
 
 namespace twinsite::hypervisor {
 namespace {
@@ -67,6 +70,23 @@ TEST(GuestProcess, a_stale_pid_file_proves_nothing) {
     EXPECT_EQ(processes.find(rot).value(), std::nullopt);
     machine.add(302, rot_line, 'S');
     EXPECT_EQ(processes.find(rot).value()->pid, 302);
+}
+
+TEST(GuestProcess, a_slow_scan_ends_only_when_it_makes_no_progress) {
+    const auto scan = [](unsigned progress) {
+        return scan_patiently<bool>(
+            "/proc",
+            [progress](ScanSteps& steps) {
+                for (int i = 0; i < 300; ++i) {
+                    std::this_thread::sleep_for(Milliseconds(10));
+                    steps += progress;
+                }
+                return true;
+            },
+            Milliseconds(1000));
+    };
+    EXPECT_TRUE(scan(1));
+    EXPECT_FALSE(scan(0));
 }
 
 TEST(GuestProcess, a_dead_leader_whose_threads_hang_is_still_there) {
