@@ -272,10 +272,13 @@ private:
 
     /// Whose writes may be missing in a copy that is promoted now.
     static std::string missing_in(const LunEntry& lun, const CopyEntry& copy, const Names& dead) {
-        std::string text =
-            fmt::format("{} on {} ({}) lacks what {} wrote after replication was interrupted{}",
-                        lun.lun->name, copy.node, to_string(copy.state), join(dead, " or "),
-                        contains(dead, lun.promoted_on) ? "" : ", if anything");
+        std::string text = fmt::format(
+            "{} on {} ({}) lacks what {} wrote after replication was interrupted, if anything",
+            lun.lun->name, copy.node, to_string(copy.state), join(dead, " or "));
+        if (lun.lun->mirror.protocol == "C") {
+            text += ". No acknowledged write is lost if replication was interrupted by that "
+                    "failure itself";
+        }
         for (const CopyEntry& third : lun.copies) {
             if (third.node != copy.node && !contains(dead, third.node)) {
                 text += fmt::format(". The copy on {} may be newer unless \"drbdadm status {}\" "

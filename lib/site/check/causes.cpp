@@ -167,6 +167,9 @@ void lead_with_causes(const Topology& topology, const SiteMap& map,
     const auto is_missing = [](const NodeEntry& entry) {
         return entry.state == "OFFLINE" || entry.state == "UNCLEAN";
     };
+    if (map.dc.empty() && std::ranges::all_of(map.nodes, is_missing)) {
+        return; // the cluster is starting
+    }
     for (const std::string& site : map.sites) {
         const LostSite lost(topology, map, site);
         const bool lacks_more =

@@ -120,6 +120,9 @@ private:
         if (!state_.quorate) {
             return OutageCause{"this partition has no quorum", see_cluster_waits};
         }
+        if (state_.dc.empty() && std::ranges::none_of(state_.nodes, &NodeState::online)) {
+            return OutageCause{"the cluster is starting", see_cluster_waits};
+        }
         for (const NodeState& node : state_.nodes) {
             if (node.unclean) {
                 return OutageCause{fmt::format("recovery waits until {} is fenced", node.name),

@@ -294,11 +294,16 @@ void check_arbitrated(const Topology& topology, std::vector<Finding>& findings) 
 void check_policy(const Topology& topology, std::vector<Finding>& findings) {
     if (topology.policy.isolation == Isolation::keep_home) {
         if (topology.witness.empty()) {
-            findings.push_back({"no-third-vote", Severity::notice, "/witness",
-                                "without a third vote, site failover requires an operator to run "
-                                "\"twinsite go-live SITE\"",
-                                "For automatic site failover, choose the isolation policy "
-                                "\"majority\" or \"arbitrated\", with a witness and watchdogs."});
+            findings.push_back(
+                {"no-third-vote", Severity::notice, "/witness",
+                 fmt::format(
+                     "without a third vote, {} requires an operator to run \"twinsite go-live "
+                     "SITE\"",
+                     topology.members().size() == 2
+                         ? "nothing fails over automatically between two hosts: every host failure"
+                         : "site failover"),
+                 "For automatic site failover, choose the isolation policy "
+                 "\"majority\" or \"arbitrated\", with a witness and watchdogs."});
             check_converged(topology, findings);
         }
         return;

@@ -131,6 +131,11 @@ std::vector<Finding> check_waiting(const Topology& topology, const ClusterState&
         findings.push_back(waits_for_votes(topology, missing, quorum));
         return findings; // nothing else is decided before
     }
+    if (state.dc.empty() && missing.size() == topology.nodes.size()) {
+        return {waits("quorum",
+                      "Pacemaker is starting and has not elected a Designated Controller yet",
+                      "Wait a minute. If this persists, see \"journalctl -u pacemaker\".")};
+    }
     for (const std::string& name : unclean) {
         findings.push_back(waits(
             name,

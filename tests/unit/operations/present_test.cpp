@@ -73,6 +73,19 @@ TEST_F(Present, a_lost_site_is_one_finding_with_the_next_command) {
     EXPECT_THAT(status().findings.front().remedy, HasSubstr("node replace"));
 }
 
+TEST_F(Present, a_starting_cluster_has_lost_no_site) {
+    for (const site::Node& node : healthy.topology.nodes) {
+        lose(node.name, false);
+    }
+    state.dc.clear();
+    EXPECT_THAT(shown(), ::testing::AllOf(::testing::Contains("cluster-waits"),
+                                          ::testing::Not(::testing::Contains("site-down"))));
+    const auto findings = status().findings;
+    for (const site::Finding& finding : findings) {
+        EXPECT_THAT(finding.remedy, ::testing::Not(HasSubstr("go-live"))) << finding.code;
+    }
+}
+
 TEST_F(Present, capacity_counts_only_available_hosts_and_usable_replicas) {
     const std::int64_t before = loss_of("rz2").free_mib;
     ASSERT_EQ(loss_of("rz1").verdict, site::LossVerdict::fits);
