@@ -39,6 +39,7 @@ install(FILES share/udev/59-twinsite-guest-data.rules DESTINATION lib/udev/rules
 install(FILES share/udev/65-drbd.rules DESTINATION ${TWINSITE_DATA_DIR}/udev)
 configure_file(share/udev/twinsite-drbd.conf.in twinsite-drbd.conf @ONLY)
 install(FILES ${PROJECT_BINARY_DIR}/twinsite-drbd.conf DESTINATION lib/tmpfiles.d)
+install(FILES share/firewalld/twinsite.xml DESTINATION lib/firewalld/services)
 install(PROGRAMS share/udev/initramfs-hook DESTINATION share/initramfs-tools/hooks RENAME twinsite)
 if(TWINSITE_AGENTS_ONLY)
   install(FILES share/systemd/pacemaker.service.d/50-twinsite.conf DESTINATION lib/systemd/system/pacemaker.service.d)

@@ -79,14 +79,15 @@ std::vector<HostFault> host_faults(const HostNeeds& needs, const HostFacts& fact
     }
     for (const std::string& uri : facts.silent_libvirts) {
         faults.push_back(
-            {fmt::format("libvirt ({}) does not respond; see systemctl status libvirtd", uri),
+            {fmt::format("libvirt ({}) does not respond; see systemctl status libvirtd virtqemud",
+                         uri),
              libvirt_grace});
     }
     for (const std::string& transport : needs.transports) {
         const unsigned port = transport == "tls" ? libvirt_tls_port : libvirt_tcp_port;
         if (facts.listening_ports && !facts.listening_ports->contains(port)) {
-            faults.push_back({fmt::format("the migration port {} is closed; see systemctl status "
-                                          "libvirtd-{}.socket",
+            faults.push_back({fmt::format("the migration port {0} is closed; see systemctl status "
+                                          "libvirtd-{1}.socket virtproxyd-{1}.socket",
                                           port, transport),
                               libvirt_grace});
         }

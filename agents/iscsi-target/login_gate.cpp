@@ -1,13 +1,12 @@
 #include "agents/iscsi-target/login_gate.hpp"
 
-#include "lib/target/lio/inventory.hpp"
-
 #include <twinsite/base/file.hpp>
 #include <twinsite/base/text.hpp>
 #include <twinsite/log/log.hpp>
 #include <twinsite/mirror/stop_guard.hpp>
 #include <twinsite/process/background_service.hpp>
 #include <twinsite/process/pipes.hpp>
+#include <twinsite/target/lio_access.hpp>
 
 #include <fmt/format.h>
 #include <linux/capability.h>
@@ -88,7 +87,7 @@ private:
     Status count() { return replace_file(counter_, fmt::format("{}\n", ++changes_)); }
 
     [[nodiscard]] std::string path_of(const target::Portal& portal) const {
-        return fmt::format("{}/np/{}", target::lio::local_group_path(wanted_), portal.text());
+        return fmt::format("{}/np/{}", target::portal_group_path(wanted_), portal.text());
     }
 
     /// Established sessions do not depend on their portal.
@@ -175,7 +174,7 @@ Status LoginGate::keep_running(const target::Specification& wanted) const {
     std::vector<std::string> paths(wanted.luns.size());
     std::ranges::transform(wanted.luns, paths.begin(), &target::Lun::path);
     const std::set<int> minors = mirror::drbd_minors(paths);
-    if (minors.empty() || !tree_.exists(target::lio::local_group_path(wanted)).value_or(false)) {
+    if (minors.empty() || !tree_.exists(target::portal_group_path(wanted)).value_or(false)) {
         return {};
     }
     TRY(interrupt(Deadline::after(clock_, gate_exit_timeout)));

@@ -160,7 +160,8 @@ Result<T> parsed(std::string_view text, std::size_t limit, const Function& read)
 
 Result<Answer> carry_out(const Errand& errand, process::CommandRunner& runner, Clock& clock) {
     Answer answer;
-    for (const NodeFile& file : errand.write) {
+    for (NodeFile file : errand.write) {
+        file.path = path_on_this_host(file.path);
         TRY(write(file));
     }
     if (errand.run) {
@@ -239,12 +240,17 @@ NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(XenReport, dom0, dom0_mib, saves_domains, def
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(TlsFile, path, present, foreign, pem)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(TlsIdentity, key, certificate)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(TlsCredentials, service, authority, server, client, key_group)
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(LibvirtReport, credentials, host_name, host_uuid,
-                                   host_uuid_configured, socket_state, socket_unit_file)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(LibvirtReport, credentials, host_name, host_uuid,
+                                                host_uuid_configured, socket_state,
+                                                socket_unit_file, modular)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Port, address, number, udp)
+NLOHMANN_JSON_SERIALIZE_ENUM(Passage, {{Passage::silent, "silent"},
+                                       {Passage::rejected, "rejected"},
+                                       {Passage::open, "open"}})
 // A question that an older caller does not know is not asked.
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(Questions, disks, mirrors, addresses, files,
                                                 watchdog, hypervisors, inventory, pools, libvirt,
-                                                only_files, versions)
+                                                only_files, versions, ports)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(DiskReport, device, size_mib, holds, blank, missing, error)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(MirrorReport, name, copy, promoted, error,
                                                 unpromoted)
@@ -254,7 +260,7 @@ NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(NodeReport, name, system, versions, time_ms, 
                                    watchdog, cluster_runs, sample_cluster, cluster, cluster_error,
                                    connected, qdevice_certificates, disks, mirrors, reach,
                                    migration_error, differing, inventory, libvirt, protocol, files,
-                                   generations, xen)
+                                   generations, xen, ports)
 
 std::string to_text(const Errand& errand, std::string_view version) {
     Json json{{"twinsite", protocol_1_version},
@@ -311,7 +317,8 @@ Result<Answer> parse_answer(std::string_view text) {
                         error.at("message"));
         }
         Json report{{"inventory", Inventory()}, {"libvirt", LibvirtReport()}, {"protocol", 1},
-                    {"files", Json::object()},  {"generations", ""},          {"xen", XenReport()}};
+                    {"files", Json::object()},  {"generations", ""},          {"xen", XenReport()},
+                    {"ports", Json::array()}};
         report.update(json.at("report")); // earlier releases lack these
         report["protocol"] = std::min(report["protocol"].get<int>(), newest_protocol);
         return Answer{

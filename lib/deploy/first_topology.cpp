@@ -266,6 +266,23 @@ Status complete_luns(site::Topology& topology, const Reports& reports,
     return {};
 }
 
+/// Where QEMU cannot log in itself, the hosts do. Returns the network of the former addresses.
+std::vector<std::string> replace_floating_addresses(site::Topology& topology,
+                                                    const Reports& reports) {
+    for (const auto& [node, report] : reports) {
+        const auto address = address_next_to(report.inventory, topology.luns.front().address.ip);
+        if (report.inventory.lacks_qemu_iscsi && !report.xen.dom0 && address) {
+            const auto surplus = std::ranges::unique(topology.luns, {}, &site::Lun::home);
+            topology.luns.erase(surplus.begin(), surplus.end());
+            for (site::Lun& lun : topology.luns) {
+                lun.address = {};
+            }
+            return {address->network()};
+        }
+    }
+    return {};
+}
+
 Status choose_hypervisor(site::Topology& topology, const Reports& reports, bool multipath) {
     std::vector<std::string> xen;
     std::vector<std::string> others;
@@ -318,6 +335,8 @@ Result<site::Topology> complete_topology(site::Topology topology, const Reports&
                                          const ResolvedNames& resolved,
                                          const std::vector<std::string>& cluster_networks,
                                          const std::vector<std::string>& portal_networks) {
+    const auto fabrics =
+        portal_networks.empty() ? replace_floating_addresses(topology, reports) : portal_networks;
     std::set<std::string> sites_with_pool;
     for (const site::Node& node : topology.nodes) {
         if (!node.pool.empty()) {
@@ -334,9 +353,9 @@ Result<site::Topology> complete_topology(site::Topology topology, const Reports&
         if (!done) {
             return fail(done.error().in(node.name));
         }
-        if (!portal_networks.empty()) {
+        if (!fabrics.empty()) {
             node.storage_address =
-                address_in_fabric(node, report.inventory, portal_networks.front()).value_or("");
+                address_in_fabric(node, report.inventory, fabrics.front()).value_or("");
         } else if (const auto storage =
                        address_next_to(report.inventory, topology.luns.front().address.ip)) {
             node.storage_address = storage->ip;
@@ -345,8 +364,8 @@ Result<site::Topology> complete_topology(site::Topology topology, const Reports&
     if (cluster_networks.empty()) {
         add_storage_link(topology);
     }
-    TRY(choose_hypervisor(topology, reports, !portal_networks.empty()));
-    TRY(complete_luns(topology, reports, portal_networks));
+    TRY(choose_hypervisor(topology, reports, !fabrics.empty()));
+    TRY(complete_luns(topology, reports, fabrics));
     if (!topology.xen()) {
         topology.migration.encrypt = true;
         topology.migration.auto_converge = true;

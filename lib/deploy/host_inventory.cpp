@@ -89,11 +89,9 @@ Inventory take_inventory(bool with_pools, process::CommandRunner& runner, const 
         inventory.interface_error = interfaces.error().message;
     }
     // QEMU also lists drivers whose module is missing. Without a portal it exits at once.
-    const auto qemu = runner.run({{"qemu-system-x86_64", "-machine", "none", "-nodefaults",
-                                   "-display", "none", "-drive", "if=none,driver=iscsi"},
-                                  {},
-                                  {}},
-                                 deadline());
+    const auto qemu = run_emulator(
+        {"-machine", "none", "-nodefaults", "-display", "none", "-drive", "if=none,driver=iscsi"},
+        runner, clock);
     inventory.lacks_qemu_iscsi = qemu && qemu->err.find("Unknown driver") != std::string::npos;
     const auto tgt = runner.run({{"tgtadm", "--version"}, {}, {}}, deadline());
     inventory.lacks_tgt = !tgt && tgt.error().kind == ErrorKind::not_installed;

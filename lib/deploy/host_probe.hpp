@@ -11,8 +11,24 @@ namespace twinsite::deploy {
 
 /// The first line of every certificate and key that twinsite may replace.
 inline constexpr std::string_view managed_marker = "Managed by twinsite.\n";
-inline constexpr const char* libvirtd_config = "/etc/libvirt/libvirtd.conf";
-inline constexpr const char* libvirt_tls_socket = "libvirtd-tls.socket";
+
+/// libvirt's services, which are one unless it has modular daemons.
+struct LibvirtDaemons {
+    std::string listener; ///< has the TLS socket
+    std::string driver;   ///< has the host UUID
+
+    explicit LibvirtDaemons(bool modular)
+        : listener(modular ? "virtproxyd" : "libvirtd")
+        , driver(modular ? "virtqemud" : "libvirtd") {}
+    [[nodiscard]] std::string tls_socket() const { return listener + "-tls.socket"; }
+    [[nodiscard]] static std::string config_of(const std::string& daemon) {
+        return "/etc/libvirt/" + daemon + ".conf";
+    }
+};
+
+/// Runs the QEMU that libvirt uses on this host. Error not_installed: there is none.
+Result<process::Output> run_emulator(std::vector<std::string> arguments,
+                                     process::CommandRunner& runner, const Clock& clock);
 
 Inventory take_inventory(bool with_pools, process::CommandRunner& runner, const Clock& clock);
 

@@ -46,6 +46,12 @@ public:
         return read_file(below_root(path)).value_or("");
     }
 
+    /// As libvirt's clients decide it.
+    [[nodiscard]] bool is_modular() const {
+        std::error_code absent;
+        return std::filesystem::exists(below_root("/run/libvirt/virtqemud-sock"), absent);
+    }
+
     [[nodiscard]] TlsCredentials of_daemon(std::string_view config) const {
         const auto at = [&](std::string_view key, const std::string& standard) {
             const std::string path = libvirt_setting(config, key, standard);
@@ -105,7 +111,30 @@ private:
 
 std::vector<TlsCredentials> read_tls_credentials(const std::filesystem::path& root) {
     const LibvirtFiles files(root);
-    return {files.of_daemon(files.text(libvirtd_config)), files.of_qemu()};
+    const LibvirtDaemons daemons(files.is_modular());
+    return {files.of_daemon(files.text(LibvirtDaemons::config_of(daemons.listener))),
+            files.of_qemu()};
+}
+
+Result<process::Output> run_emulator(std::vector<std::string> arguments,
+                                     process::CommandRunner& runner, const Clock& clock) {
+    // libvirt's first choice. Asking it would start its daemon, which then probes QEMU.
+    arguments.insert(arguments.begin(), "qemu-system-x86_64");
+    auto output = runner.run({arguments, {}, {}}, Deadline::after(clock, libvirt_probe_timeout));
+    if (output || output.error().kind != ErrorKind::not_installed) {
+        return output;
+    }
+    const auto capabilities =
+        runner.run_ok({{"virsh", "--connect", "qemu:///system", "domcapabilities"}, {}, {}},
+                      Deadline::after(clock, 2 * libvirt_probe_timeout));
+    const std::string text = capabilities.value_or("");
+    constexpr std::string_view tag = "<path>"; // the first element
+    const std::size_t begin = std::min(text.find(tag), text.size()) + tag.size();
+    arguments.front() =
+        begin > text.size() ? "" : text.substr(begin, text.find('<', begin) - begin);
+    return arguments.front().starts_with('/')
+               ? runner.run({arguments, {}, {}}, Deadline::after(clock, libvirt_probe_timeout))
+               : output;
 }
 
 LibvirtReport probe_libvirt(process::CommandRunner& runner, const Clock& clock,
@@ -116,19 +145,21 @@ LibvirtReport probe_libvirt(process::CommandRunner& runner, const Clock& clock,
             .value_or("");
     };
     const LibvirtFiles files(root);
-    const std::string config = files.text(libvirtd_config);
+    const LibvirtDaemons daemons(files.is_modular());
+    const std::string config = files.text(LibvirtDaemons::config_of(daemons.driver));
     const std::string uuid = libvirt_setting(config, "host_uuid");
     const char* uuid_file = libvirt_setting(config, "host_uuid_source") == "machine-id"
                                 ? "/etc/machine-id"
                                 : "/sys/class/dmi/id/product_uuid";
     const std::string socket = output_of(
-        {"systemctl", "show", "--property=ActiveState,UnitFileState", libvirt_tls_socket});
+        {"systemctl", "show", "--property=ActiveState,UnitFileState", daemons.tls_socket()});
     return {.credentials = read_tls_credentials(root),
             .host_name = std::string(trim(output_of({"hostname", "--fqdn"}))),
             .host_uuid = to_lower(trim(uuid.empty() ? files.text(uuid_file) : uuid)),
             .host_uuid_configured = !uuid.empty(),
             .socket_state = libvirt_setting(socket, "ActiveState"),
-            .socket_unit_file = libvirt_setting(socket, "UnitFileState")};
+            .socket_unit_file = libvirt_setting(socket, "UnitFileState"),
+            .modular = files.is_modular()};
 }
 
 } // namespace twinsite::deploy

@@ -35,17 +35,21 @@ namespace twinsite::deploy {
 namespace {
 
 constexpr Milliseconds timeout{10000};
+/// TCP sends its first packet three times in this period.
+constexpr Milliseconds port_timeout{4000};
 
 struct Installed {
     const char* name;
     std::vector<std::string> argv;
 };
-const std::array<Installed, 6> programs{{{"Pacemaker", {"pacemakerd", "--version"}},
+/// Of several with one name, the first that is installed counts.
+const std::array<Installed, 7> programs{{{"Pacemaker", {"pacemakerd", "--version"}},
                                          {"Pacemaker Remote", {"pacemaker-remoted", "--version"}},
                                          {"Corosync", {"corosync", "-v"}},
                                          {"DRBD", {"modinfo", "-F", "version", "drbd"}},
                                          {"libvirt", {"libvirtd", "--version"}},
-                                         {"QEMU", {"qemu-system-x86_64", "--version"}}}};
+                                         {"libvirt", {"virtqemud", "--version"}},
+                                         {"libvirt", {"virtxend", "--version"}}}};
 
 /// The first word that looks like a version: "3.1.7" of "version '3.1.7'".
 std::string version_in(std::string_view text) {
@@ -70,7 +74,7 @@ std::string value_in(const char* file, std::string_view key) {
 
 void compare_files(const std::vector<NodeFile>& files, NodeReport& report) {
     for (const NodeFile& file : files) {
-        const auto there = read_file(file.path, largest_node_file);
+        const auto there = read_file(path_on_this_host(file.path), largest_node_file);
         if (!there || *there != file.content) {
             report.differing.push_back(file.path);
         }
@@ -326,18 +330,30 @@ ReachReport look_for(const std::string& address, process::CommandRunner& runner,
 std::map<std::string, std::string> look_for_programs(process::CommandRunner& runner, Clock& clock) {
     std::map<std::string, std::string> versions;
     for (const Installed& program : programs) {
-        const auto said = runner.run({.argv = program.argv, .input = {}, .environment = {}},
-                                     Deadline::after(clock, storage_timeout));
-        if (said && said->ok()) {
-            versions[program.name] = version_in(said->out);
+        if (versions.contains(program.name)) {
+            continue;
+        }
+        if (const auto said =
+                runner.run_ok({program.argv, {}, {}}, Deadline::after(clock, storage_timeout))) {
+            versions[program.name] = version_in(*said);
         }
     }
+    if (const auto qemu = run_emulator({"--version"}, runner, clock); qemu && qemu->ok()) {
+        versions["QEMU"] = version_in(qemu->out);
+    }
     return versions;
+}
+
+std::string path_on_this_host(const std::string& path, const std::string& root) {
+    const std::string other = "/etc/sysconfig/sbd";
+    std::error_code absent;
+    return path == sbd_file && std::filesystem::exists(root + other, absent) ? other : path;
 }
 
 NodeReport look(const Questions& questions, process::CommandRunner& runner, Clock& clock) {
     NodeReport report;
     compare_files(questions.files, report);
+    report.ports = probe_ports(questions.ports, Deadline::after(SystemClock(), port_timeout));
     if (questions.only_files) {
         return report;
     }

@@ -119,8 +119,14 @@ struct DaemonChange {
 
 void add_daemon_steps(const std::string& node, const LibvirtReport& libvirt, DaemonChange change,
                       std::vector<Step>& steps) {
-    const auto add = [&](const char* what, std::vector<std::string> argv, std::string input = {}) {
-        steps.push_back({node, what, {std::move(argv), std::move(input), libvirt_restart_timeout}});
+    const auto add = [&](std::string what, std::vector<std::string> argv, std::string input = {}) {
+        steps.push_back(
+            {node, std::move(what), {std::move(argv), std::move(input), libvirt_restart_timeout}});
+    };
+    const LibvirtDaemons daemons(libvirt.modular);
+    const auto restart = [&](const std::string& daemon) {
+        add(fmt::format("restart {} (guests keep running)", daemon),
+            {"systemctl", "restart", daemon + ".service"});
     };
     // A masked socket is the administrator's choice, usually for "libvirtd --listen".
     const bool enable = change.listens && libvirt.socket_unit_file == "disabled";
@@ -128,24 +134,30 @@ void add_daemon_steps(const std::string& node, const LibvirtReport& libvirt, Dae
                        libvirt.socket_state != "active";
     if (enable) {
         add("enable libvirt's TLS socket",
-            {"systemctl", "enable", "--no-reload", libvirt_tls_socket});
+            {"systemctl", "enable", "--no-reload", daemons.tls_socket()});
     }
     if (start) {
         // systemd refuses to start the socket while the daemon runs, and any client starts a
         // stopped daemon. With this dependency, one restart does both in the right order.
-        add("open the TLS socket at libvirtd's next start",
-            {"systemctl", "add-wants", "--runtime", "libvirtd.service", libvirt_tls_socket});
+        add(fmt::format("open the TLS socket at {}'s next start", daemons.listener),
+            {"systemctl", "add-wants", "--runtime", daemons.listener + ".service",
+             daemons.tls_socket()});
     }
     if (change.new_uuid) {
-        add("give libvirt a unique host UUID", {"tee", "--append", libvirtd_config},
+        add("give libvirt a unique host UUID",
+            {"tee", "--append", LibvirtDaemons::config_of(daemons.driver)},
             fmt::format("\nhost_uuid = \"{}\"\n", random_hex(32)));
     }
-    if (start || change.new_uuid) {
-        add("restart libvirtd (guests keep running)", {"systemctl", "restart", "libvirtd.service"});
+    if (change.new_uuid && libvirt.modular) {
+        restart(daemons.driver);
+    }
+    if (start || (change.new_uuid && !libvirt.modular)) {
+        restart(daemons.listener);
     } else if (change.new_certificates &&
                (libvirt.socket_state == "active" || libvirt.socket_unit_file == "masked")) {
         add("reload libvirt's certificates",
-            {"virt-admin", "--connect", "libvirtd:///system", "server-update-tls", "libvirtd"});
+            {"virt-admin", "--connect", daemons.listener + ":///system", "server-update-tls",
+             daemons.listener});
     }
 }
 
@@ -367,7 +379,9 @@ std::vector<Check> migration_checks(const site::Topology& topology, const Report
             checks.push_back({node, "migration", Verdict::warning,
                               fmt::format("{} has the same host UUID, so libvirt refuses to "
                                           "migrate between them: change host_uuid in {}",
-                                          first, libvirtd_config)});
+                                          first,
+                                          LibvirtDaemons::config_of(
+                                              LibvirtDaemons(report.libvirt.modular).driver))});
         }
     }
     return checks;

@@ -159,9 +159,8 @@ Result<std::vector<NodeFile>> files_for(const site::Topology& topology, const si
         }
     }
     if (topology.policy.isolation != site::Isolation::keep_home && !node.remote) {
-        files.push_back({.path = "/etc/default/sbd",
-                         .content = site::render_sbd(node),
-                         .origin = Origin::rendered});
+        files.push_back(
+            {.path = sbd_file, .content = site::render_sbd(node), .origin = Origin::rendered});
     }
     if (topology.wire.encryption && !node.remote) {
         const auto key = read_private_file(topology.wire.key_file);

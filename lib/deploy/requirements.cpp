@@ -79,7 +79,8 @@ public:
                 interface(subject, domain::uplink_of(device).device, false);
             } else if (source.is_iscsi() && host_.lacks_qemu_iscsi) {
                 add(subject, Verdict::error,
-                    "QEMU has no iSCSI driver: install the package qemu-block-extra");
+                    "QEMU has no iSCSI driver: install the package qemu-block-extra, or use a "
+                    "multipath LUN");
             }
         }
     }

@@ -89,7 +89,8 @@ std::string cause_in(std::string_view message) {
     if (const auto at = message.find("firmware volume: "); at != std::string_view::npos) {
         return one_line(trim(message.substr(at)), 400);
     }
-    constexpr std::string_view program = " qemu-system-";
+    const std::string_view program =
+        message.find(" qemu-kvm: ") == std::string_view::npos ? " qemu-system-" : " qemu-kvm";
     const auto skip_word = [&](std::size_t from) {
         const auto end = message.find(": ", from);
         return end == std::string_view::npos ? from : end + 2;

@@ -73,8 +73,9 @@ struct LibvirtReport {
     std::string host_name{};                   ///< fully qualified
     std::string host_uuid{};                   ///< "": libvirt chooses a random one
     bool host_uuid_configured = false;
-    std::string socket_state{};     ///< ActiveState of libvirtd-tls.socket
+    std::string socket_state{};     ///< ActiveState of the TLS socket
     std::string socket_unit_file{}; ///< its UnitFileState; "" if there is no such unit
+    bool modular = false;           ///< virtqemud and virtproxyd run instead of libvirtd
     bool operator==(const LibvirtReport&) const = default;
 };
 

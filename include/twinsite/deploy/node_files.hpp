@@ -12,6 +12,8 @@
 
 namespace twinsite::deploy {
 
+inline constexpr const char* sbd_file = "/etc/default/sbd";
+
 inline constexpr const char* topology_file = "/etc/twinsite/topology.json";
 inline constexpr const char* corosync_file = "/etc/corosync/corosync.conf";
 /// Members and remote nodes know each other by it. Debian's packages make another on each machine.

@@ -36,6 +36,20 @@ struct NodeFile {
     bool operator==(const NodeFile&) const = default;
 };
 
+/// A port of another node, on which nothing needs to listen yet.
+struct Port {
+    std::string address{};
+    std::int64_t number = 0;
+    bool udp = false;
+    bool operator==(const Port&) const = default;
+};
+
+enum class Passage {
+    silent,   ///< dropped or, for UDP, received by a program
+    rejected, ///< by a firewall
+    open,
+};
+
 /// What is looked at.
 struct Questions {
     std::vector<std::string> disks;         ///< backing devices of mirrors
@@ -49,6 +63,7 @@ struct Questions {
     bool libvirt = false;
     bool only_files = false; ///< skip the probes that are otherwise always made
     bool versions = true;
+    std::vector<Port> ports{}; ///< also with only_files
     bool operator==(const Questions&) const = default;
 };
 
@@ -127,6 +142,7 @@ struct NodeReport {
     std::map<std::string, FileState> files{}; ///< the copied files that exist, by path
     std::string generations{};                ///< the text of generations_file
     XenReport xen{};                          ///< with the versions
+    std::vector<Passage> ports{};             ///< one for each of the question's
     bool operator==(const NodeReport&) const = default;
 };
 

@@ -21,4 +21,8 @@ struct Platform {
 /// CAPABILITIES: the output of `virsh capabilities`, by host. Error conflict: there is none.
 Result<Platform> common_platform(const std::map<std::string, Xml>& capabilities);
 
+/// CPU without the features of AMD's nested virtualization, unless it requires "svm". QEMU leaves
+/// that out of its named models, and then warns of each.
+Xml without_orphaned_features(Xml cpu);
+
 } // namespace twinsite::site

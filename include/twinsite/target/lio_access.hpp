@@ -13,6 +13,9 @@ namespace twinsite::target {
 /// blocks until the initiator's outstanding commands have completed.
 Status enforce_access(ConfigTree& tree, const Specification& wanted, Clock& clock);
 
+/// Of the portal group that this node serves, in the ConfigTree.
+std::string portal_group_path(const Specification& wanted);
+
 /// False if INITIATOR has no ACL.
 Result<bool> has_session(ConfigTree& tree, std::string_view iqn, std::string_view initiator);
 Result<bool> has_session(ConfigTree& tree, const Specification& wanted, std::string_view initiator);

@@ -5,6 +5,7 @@
 #include "lib/operations/storage/host_setup.hpp"
 
 #include <twinsite/base/text.hpp>
+#include <twinsite/deploy/firewall.hpp>
 #include <twinsite/deploy/requirements.hpp>
 #include <twinsite/operations/disks/new_disks.hpp>
 #include <twinsite/operations/disks/running_copies.hpp>
@@ -99,6 +100,31 @@ private:
         return {};
     }
 
+    std::vector<deploy::Check> check_firewalls() {
+        std::map<std::string, std::vector<deploy::RequiredPort>> ports;
+        std::map<std::string, deploy::Errand> requests;
+        for (const site::Node& node : topology_.nodes) {
+            ports[node.name] = deploy::required_ports(topology_, machines_.reports(), node);
+            for (const deploy::RequiredPort& each : ports[node.name]) {
+                auto& look = requests[node.name].look;
+                deploy::Questions& questions = look ? *look : look.emplace();
+                questions.only_files = true;
+                questions.ports.push_back(each.port);
+            }
+        }
+        for (const auto& [node, answer] : env_.remote.ask_each(requests, formation_timeout)) {
+            if (!answer) {
+                return {{node, "ssh", deploy::Verdict::error, answer.error().message}};
+            }
+            // None are probed by an earlier release, or without a route.
+            ports[node].resize(std::min(ports[node].size(), answer->report.ports.size()));
+            for (std::size_t i = 0; i < ports[node].size(); ++i) {
+                ports[node][i].passage = answer->report.ports[i];
+            }
+        }
+        return deploy::check_ports(ports);
+    }
+
     Status preflight(std::int64_t probed_ms, const std::vector<site::VmDomain>& vms) {
         std::vector<deploy::Check> checks;
         for (const auto& [node, why] : machines_.silent()) {
@@ -124,6 +150,7 @@ private:
         }
         add(deploy::check_requirements(complete, reports, domains));
         add(setup_.checks);
+        add(check_firewalls());
         if (how_.addition) {
             std::erase_if(checks,
                           [](const auto& each) { return each.verdict == deploy::Verdict::fine; });

@@ -188,6 +188,12 @@ Result<ReachedVolume> reach_volume(Environment& env, const NamedDisk& disk, cons
     return fail(error);
 }
 
+bool lacks_iscsi_driver(const Result<ReachedVolume>& reached) {
+    return !reached &&
+           (reached.error().message.find("Unknown driver 'iscsi'") != std::string::npos ||
+            reached.error().message.find("Unknown protocol 'iscsi'") != std::string::npos);
+}
+
 /// The reason in a message of qemu-img, without the options that it quotes.
 std::string volume_error_reason(const std::string& message) {
     constexpr std::string_view end_of_options = "}}': ";
@@ -227,8 +233,17 @@ Result<std::int64_t> probe_volume(Environment& env, const NamedDisk& disk, const
     const bool ended =
         poll_until(env.clock, env.deadline(volume_export_timeout), Milliseconds(2000), [&] {
             info = reach_volume(env, disk, vm);
-            return info.has_value() || !is_new;
+            return info.has_value() || !is_new || lacks_iscsi_driver(info);
         });
+    if (lacks_iscsi_driver(info)) {
+        NodeSessions nodes(env);
+        return site::capabilities_of(*disk.lun).several_paths
+                   ? driver_of(disk.lun).capacity_for(nodes, disk, 0)
+                   : fail(ErrorKind::not_installed,
+                          fmt::format("qemu-img on {} has no iSCSI driver: install the package "
+                                      "qemu-block-extra, or use a multipath LUN",
+                                      env.node));
+    }
     if (!ended || !info) {
         return fail(ErrorKind::unreachable,
                     fmt::format("cannot open {}: {}; check that the LUN is running (\"twinsite "
@@ -239,21 +254,10 @@ Result<std::int64_t> probe_volume(Environment& env, const NamedDisk& disk, const
     return info->bytes;
 }
 
-Status write_image(Environment& env, const SourceImage& image, const NamedDisk& disk,
-                   const std::string& vm, bool is_zero) {
-    // With its default cache mode, qemu-img would never flush the target.
-    std::vector<std::string> convert{
-        "convert", "-p", "-n",         "-W", "-t",
-        "none",    "-f", image.format, "-O", holds_image_files(disk.lun) ? "qcow2" : "raw"};
-    if (is_zero) {
-        convert.emplace_back("--target-is-zero");
-    }
-    const std::string granted = TRY(grant_writer(env, *disk.lun, *disk.volume, import_owner));
-    std::string address = disk.lun->address.ip;
-    if (site::capabilities_of(*disk.lun).several_paths) {
-        address = TRY(reach_volume(env, disk, vm)).address;
-    }
-    const auto command = TRY(volume_command(convert, {image.path}, disk, vm, granted, address));
+namespace {
+
+/// COMMAND is "qemu-img convert -p".
+Status convert_image(Environment& env, const SourceImage& image, const process::Command& command) {
     // Time for a LUN failover, and for one per cent of the image at 1 MiB/s.
     const Milliseconds patience =
         std::chrono::minutes(10) + std::chrono::seconds((image.bytes >> 20) / 100);
@@ -285,6 +289,48 @@ Status write_image(Environment& env, const SourceImage& image, const NamedDisk& 
     env.reporter.progress({env.node, "import", total, total});
     env.reporter.activity(env.node, "imported 100%");
     return {};
+}
+
+/// Through this host's multipath device, attached as for VM. One that stays behind is replaced when
+/// VM starts.
+Status convert_to_device(Environment& env, const SourceImage& image, const NamedDisk& disk,
+                         const std::string& vm, std::vector<std::string> convert) {
+    const site::Xml domain{"domain", {}, {{"name", {}, {}, vm}}};
+    Session host = TRY(env.remote.open_session(env.node));
+    if (const Status attached = driver_of(disk.lun).log_in(host, domain, disk); !attached) {
+        return fail(attached.error().in(
+            "without QEMU's iSCSI driver, only a compute node can import an image"));
+    }
+    convert.insert(convert.begin(), {"setpriv", "--pdeathsig", "KILL", "qemu-img"});
+    convert.insert(convert.end(),
+                   {"--", image.path, site::multipath_device(*disk.lun, *disk.volume)});
+    const Status written = convert_image(env, image, {std::move(convert), {}, {}});
+    const Status released = driver_of(disk.lun).log_out(host, domain, disk);
+    return written ? released : written;
+}
+
+} // namespace
+
+Status write_image(Environment& env, const SourceImage& image, const NamedDisk& disk,
+                   const std::string& vm, bool is_zero) {
+    // With its default cache mode, qemu-img would never flush the target.
+    std::vector<std::string> convert{
+        "convert", "-p", "-n",         "-W", "-t",
+        "none",    "-f", image.format, "-O", holds_image_files(disk.lun) ? "qcow2" : "raw"};
+    if (is_zero) {
+        convert.emplace_back("--target-is-zero");
+    }
+    std::string address = disk.lun->address.ip;
+    if (site::capabilities_of(*disk.lun).several_paths) {
+        const auto reached = reach_volume(env, disk, vm);
+        if (lacks_iscsi_driver(reached)) {
+            return convert_to_device(env, image, disk, vm, std::move(convert));
+        }
+        address = TRY(reached).address;
+    }
+    const std::string granted = TRY(grant_writer(env, *disk.lun, *disk.volume, import_owner));
+    return convert_image(env, image,
+                         TRY(volume_command(convert, {image.path}, disk, vm, granted, address)));
 }
 
 } // namespace twinsite::operations

@@ -10,6 +10,7 @@
 #include <twinsite/operations/provision.hpp>
 #include <twinsite/operations/witness_setup.hpp>
 #include <twinsite/site/check.hpp>
+#include <twinsite/site/storage.hpp>
 
 #include <fmt/format.h>
 #include <unistd.h>
@@ -197,6 +198,12 @@ Result<Plan> plan(Environment& env, const InitRequest& request) {
     if (!topology) {
         const Error& error = topology.error();
         return error.kind == ErrorKind::invalid_config ? bad_request(error) : fail(error);
+    }
+    if (request.portal_networks.empty() &&
+        site::capabilities_of(topology->luns.front()).several_paths) {
+        env.reporter.warning(
+            "notice: a host's QEMU has no iSCSI driver, so the LUNs use multipath instead of "
+            "--lun-ip; to avoid that, install qemu-block-extra and run init again");
     }
     report_idle_storage(env, *topology, reports);
     if (!request.thick) {

@@ -90,7 +90,7 @@ Result<site::Xml> baseline_cpu(Environment& env, const site::Topology& topology,
                                 "choose one with --cpu-model",
                                 cpu.error().message));
     }
-    return cluster::parse_xml(*cpu);
+    return cluster::parse_xml(*cpu).map(site::without_orphaned_features);
 }
 
 Status check_hardware_options(const AddVmRequest& add) {
@@ -265,6 +265,23 @@ Result<DomainFile> generate_domain(Environment& env, const site::Topology& topol
         domain.ensure("cpu") = std::move(cpu);
     }
     return DomainFile{file.text_of(domain), domain};
+}
+
+std::string qemu_owner(Environment& env) {
+    const auto request = libvirt_request("virsh", {"capabilities"});
+    auto capabilities =
+        libvirt_reply(env.node, env.remote.ask_one(env.node, request, std::chrono::minutes(1)))
+            .and_then(cluster::parse_xml)
+            .value_or(site::Xml());
+    for (const site::Xml& model : capabilities.ensure("host").children) {
+        const site::Xml* name = model.child("model");
+        const site::Xml* label = model.child("baselabel");
+        if (name != nullptr && name->text == "dac" && label != nullptr &&
+            label->text.starts_with('+')) {
+            return label->text;
+        }
+    }
+    return "libvirt-qemu:";
 }
 
 Status check_host_capabilities(Environment& env, const site::Topology& topology,

@@ -56,4 +56,7 @@ Status check_host_capabilities(Environment& env, const site::Topology& topology,
 Result<std::string> make_seed_image(Environment& env, const CloudInitFiles& files,
                                     const std::string& host_name, const std::string& instance_id);
 
+/// "+UID:+GID" of QEMU on this host, according to libvirt. Debian's if that does not respond.
+std::string qemu_owner(Environment& env);
+
 } // namespace twinsite::operations

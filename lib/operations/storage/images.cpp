@@ -2,6 +2,7 @@
 #include "lib/operations/storage/images.hpp"
 
 #include "lib/operations/guest/commands.hpp"
+#include "lib/operations/provision/vm_design.hpp"
 
 #include <twinsite/base/datastore_layout.hpp>
 #include <twinsite/base/json_input.hpp>
@@ -55,7 +56,7 @@ Result<std::int64_t> usable_datastore_bytes(Environment& env, const site::Lun& l
 }
 
 Status adopt_image(Environment& env, const NamedDisk& image) {
-    TRY(change_datastore(env, {"chown", "libvirt-qemu:", path_of_image(image)}));
+    TRY(change_datastore(env, {"chown", qemu_owner(env), path_of_image(image)}));
     return change_datastore(env, {"chmod", "go=", path_of_image(image)});
 }
 
@@ -127,7 +128,7 @@ Result<std::int64_t> image_capacity(Environment& env, const NamedDisk& image,
 
 Step adoption_step(Environment& env, const NamedDisk& image, const std::string& format) {
     return {.node = env.node,
-            .name = "make libvirt-qemu the owner of " + name_of(image),
+            .name = "make QEMU's user the owner of " + name_of(image),
             .run = [&env, lun = *image.lun, file = image.file, format] {
                 const NamedDisk own{&lun, &lun.volumes.front(), file};
                 return image_capacity(env, own, format).and_then([&](std::int64_t) {

@@ -95,8 +95,8 @@ void check_image_disk(const Topology& topology, const Vm& vm, const Xml& disk,
              fmt::format("libvirt changes the owner of {}: a failed start on another host would "
                          "lock {} out of its disk",
                          source.describe(), vm.name),
-             "Add <seclabel model='dac' relabel='no'/> to its <source>, and make libvirt-qemu the "
-             "owner of the file."});
+             "Add <seclabel model='dac' relabel='no'/> to its <source>, and make QEMU's user "
+             "(libvirt-qemu or qemu) the owner of the file."});
     }
 }
 

@@ -1,3 +1,4 @@
+#include <twinsite/base/text.hpp>
 #include <twinsite/site/host_capabilities.hpp>
 
 #include <fmt/format.h>
@@ -71,6 +72,23 @@ Result<Platform> common_platform(const std::map<std::string, Xml>& capabilities)
     }
     return fail(ErrorKind::conflict, "the compute hosts have no machine type in common; install "
                                      "the same QEMU version on all of them");
+}
+
+Xml without_orphaned_features(Xml cpu) {
+    const auto requires_one_of = [](const std::vector<std::string>& names) {
+        return [names](const Xml& feature) {
+            return feature.get("policy") == "require" &&
+                   std::ranges::count(names, feature.get("name")) > 0;
+        };
+    };
+    if (std::ranges::none_of(cpu.children, requires_one_of({"svm"}))) {
+        std::erase_if(
+            cpu.children,
+            requires_one_of(
+                split("avic decodeassists flushbyasid lbrv npt nrip-save pause-filter pfthreshold "
+                      "svm-lock svme-addr-chk tsc-scale v-vmsave-vmload vgif vmcb-clean vnmi")));
+    }
+    return cpu;
 }
 
 } // namespace twinsite::site

@@ -103,6 +103,10 @@ Result<bool> has_session(ConfigTree& tree, const Specification& wanted,
     return info.map([](const std::string& text) { return !text.starts_with("No active"); });
 }
 
+std::string portal_group_path(const Specification& wanted) {
+    return lio::local_group_path(wanted);
+}
+
 Status close_sessions(ConfigTree& tree, std::string_view iqn, Clock& clock) {
     const auto inventory = TRY(lio::take_target_inventory(tree, iqn, lio::Acls::skip));
     return lio::remove(tree, lio::closing_steps(inventory), without_progress,

@@ -1,5 +1,6 @@
 #include "lib/deploy/look.hpp"
 #include "tests/support/fake_clock.hpp"
+#include "tests/support/scratch_directory.hpp"
 #include "tests/unit/deploy/scripted_runner.hpp"
 
 #include <gmock/gmock.h>
@@ -126,6 +127,29 @@ TEST_F(Look, reads_versions_as_the_programs_print_them) {
                                                     {"libvirt", "9.0.0"},
                                                     {"QEMU", "7.2.22"},
                                                 }));
+}
+
+TEST_F(Look, libvirt_names_a_qemu_that_is_not_in_the_path) {
+    runner.answers = {
+        {"virtqemud", {.exit_code = 0, .out = "virtqemud (libvirt) 10.5.0\n", .err = {}}},
+        {"virsh",
+         {.exit_code = 0,
+          .out = "<domainCapabilities><path>/usr/libexec/qemu-kvm</path></domainCapabilities>",
+          .err = {}}},
+        {"/usr/libexec/qemu-kvm",
+         {.exit_code = 0,
+          .out = "QEMU emulator version 9.0.0 (qemu-kvm-9.0.0-10.el9)",
+          .err = {}}}};
+    EXPECT_EQ(look_for_programs(runner, clock),
+              (std::map<std::string, std::string>{{"libvirt", "10.5.0"}, {"QEMU", "9.0.0"}}));
+}
+
+TEST_F(Look, sbd_is_configured_where_its_package_has_its_file) {
+    const testing::ScratchDirectory root;
+    EXPECT_EQ(path_on_this_host("/etc/default/sbd", root.path()), "/etc/default/sbd");
+    std::filesystem::create_directories(root.path() / "etc/sysconfig/sbd");
+    EXPECT_EQ(path_on_this_host("/etc/default/sbd", root.path()), "/etc/sysconfig/sbd");
+    EXPECT_EQ(path_on_this_host("/etc/default/other", root.path()), "/etc/default/other");
 }
 
 TEST_F(Look, says_why_nothing_is_known_of_a_disk) {

@@ -254,5 +254,17 @@ TEST_F(Domains, the_platform_is_what_every_host_can_run) {
     EXPECT_FALSE(common_platform({{"a", newer}, {"b", host("")}}));
 }
 
+TEST(CpuBaseline, has_the_features_of_nested_virtualization_only_with_svm) {
+    const auto feature = [](const char* policy, const char* name) {
+        return Xml{"feature", {{"policy", policy}, {"name", name}}, {}};
+    };
+    const Xml plain{"cpu", {}, {feature("require", "avx2"), feature("disable", "nrip-save")}};
+    Xml baseline = plain;
+    baseline.add(feature("require", "npt"));
+    EXPECT_EQ(without_orphaned_features(baseline), plain);
+    baseline.add(feature("require", "svm"));
+    EXPECT_EQ(without_orphaned_features(baseline), baseline);
+}
+
 } // namespace
 } // namespace twinsite::site

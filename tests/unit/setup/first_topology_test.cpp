@@ -49,6 +49,17 @@ protected:
     ResolvedNames resolved;
 };
 
+TEST_F(FirstTopology, uses_multipath_where_qemu_cannot_log_in) {
+    reports["h3"].inventory.lacks_qemu_iscsi = true;
+    ASSERT_EQ(error(), "no error");
+    const site::Topology topology = *result();
+    ASSERT_EQ(topology.luns.size(), 2U);
+    for (const site::Lun& lun : topology.luns) {
+        EXPECT_EQ(lun.address.ip, "");
+        EXPECT_EQ(lun.target.portals.at(0).at("h4"), "2001:db8::4");
+    }
+}
+
 TEST_F(FirstTopology, follows_from_the_options_and_the_hosts) {
     ASSERT_EQ(error(), "no error");
     const site::Topology topology = *result();

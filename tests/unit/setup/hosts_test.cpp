@@ -90,6 +90,22 @@ TEST_F(HostSetup, certificates_are_issued_once_and_again_only_where_needed) {
     EXPECT_EQ(install().size(), 16U);
 }
 
+TEST_F(HostSetup, modular_daemons_get_the_socket_and_the_uuid_without_libvirtd) {
+    topology.migration = {};
+    runner.answers["systemctl"] = {0, "ActiveState=inactive\nUnitFileState=disabled\n", ""};
+    for (const auto& [node, report] : reports) {
+        put(node, "/run/libvirt/virtqemud-sock", "");
+        put(node, "/sys/class/dmi/id/product_uuid", "same");
+    }
+    const auto done = install();
+    EXPECT_THAT(done,
+                ::testing::IsSupersetOf({"rz2-a systemctl enable --no-reload virtproxyd-tls.socket",
+                                         "rz2-a tee --append /etc/libvirt/virtqemud.conf",
+                                         "rz2-a systemctl restart virtqemud.service",
+                                         "rz2-a systemctl restart virtproxyd.service"}));
+    EXPECT_THAT(done, Each(Not(HasSubstr("libvirtd"))));
+}
+
 TEST_F(HostSetup, unattended_renewal_replaces_only_its_own_certificates_that_are_due) {
     topology.migration = {};
     install();
@@ -146,11 +162,12 @@ TEST_F(HostSetup, the_socket_is_opened_only_with_tls_and_valid_certificates) {
     topology.migration.transport = "ssh";
     EXPECT_THAT(install(), IsEmpty());
     topology.migration.transport = "tls";
-    put("rz2-b", libvirtd_config, "#cert_file = \"/no\"\r\n cert_file='/own.pem' # ours\r\n");
+    put("rz2-b", "/etc/libvirt/libvirtd.conf",
+        "#cert_file = \"/no\"\r\n cert_file='/own.pem' # ours\r\n");
     EXPECT_THAT(install(), IsEmpty());
     EXPECT_EQ(reports.at("rz2-b").libvirt.credentials[0].server.certificate.path, "/own.pem");
     EXPECT_EQ(migration_checks(topology, reports, now).size(), 4U);
-    put("rz2-b", libvirtd_config, "");
+    put("rz2-b", "/etc/libvirt/libvirtd.conf", "");
     EXPECT_THAT(install(), Contains("rz2-b systemctl restart libvirtd.service"));
 
     const std::string file = "/etc/pki/libvirt/servercert.pem";
