@@ -1,14 +1,16 @@
 """Locking for the cache directory, which all checkouts on a machine share."""
 
 import fcntl
+import hashlib
 import sys
 import time
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from pathlib import Path
 from typing import TextIO
 
 from .layout import CACHE, LabError
+from .process import run
 
 TIMEOUT = 3600.0  # seconds; longer than any entry is allowed to take to build
 
@@ -48,3 +50,15 @@ def link(name: str, entry: Path) -> None:
             new.unlink(missing_ok=True)
             new.symlink_to(entry.name)
             new.replace(path)
+
+
+def cached(name: str, recipe: list[str], build: Callable[[Path], None]) -> Path:
+    directory: Path = CACHE / f"{name}-{hashlib.sha256(repr(recipe).encode()).hexdigest()[:12]}"
+    with locked(name):
+        if not directory.exists():
+            partial = directory.with_suffix(".part")
+            run("rm", "-rf", "--one-file-system", partial, timeout=300)
+            partial.mkdir(parents=True)
+            build(partial)
+            partial.rename(directory)
+    return directory

@@ -16,14 +16,16 @@ from . import bmc, files, instances, keeper, machine, multipath, network, pdu, p
 from . import node as nodes
 from .by_hand import scenario as by_hand
 from .features import scenario as features
-from .layout import CACHE, COMMAND, FULL, INSTALLED, NETWORKS, NODE_MIB, SOURCE, STATE, STOCK, LabError, Layout, current, fabrics
+from .layout import CACHE, COMMAND, FULL, INSTALLED, NETWORKS, NODE_MIB, QEMU_HOSTS, SOURCE, STATE, STOCK, LabError, Layout, current, fabrics
 from .life_cycle import scenario as life_cycle
 from .long_outage import scenario as long_outage
+from .qemu import emulator, system
 from .quick_start import image, scenario
 from .quick_start.hosts import Hosts
 from .quick_start.page import Page
 from .quick_start.recovery import Recovery
 from .real_guest import RealGuests
+from .stock_hosts import scenario as stock_hosts
 
 LAB_MIB = 4096  # four nodes, or two compilers
 QUICK_START_MIB = 6144
@@ -56,6 +58,7 @@ def say(text):
 def down(quiet=False):
     """Ends everything of the lab, whatever is left of it, also of one that crashed."""
     ended = False
+    marks = [each.encode() for each in (f"uml_dir={STATE}/", f"file={STATE}/disks/", f"{STATE}/pdus/", f"{STATE}/wires/")]
     shutil.rmtree(STATE / "pids", ignore_errors=True)  # the keeper must not take for a reset what ends now
     for entry in Path("/proc").glob("[0-9]*"):
         try:
@@ -63,7 +66,7 @@ def down(quiet=False):
         except OSError:
             continue
         own = int(entry.name) in (os.getpid(), os.getppid())
-        if not own and any(mark in command for mark in (f"uml_dir={STATE}/".encode(), f"{STATE}/pdus/".encode(), f"{STATE}/wires/".encode())):
+        if not own and any(mark in command for mark in marks):
             try:
                 os.killpg(os.getpgid(int(entry.name)), signal.SIGKILL)
                 ended = True
@@ -100,12 +103,13 @@ def check(arguments):
 
 def up(arguments):
     began = time.monotonic()
+    arguments.stock |= arguments.qemu
     arguments.systemd |= arguments.stock
     arguments.empty |= arguments.systemd
     arguments.full |= bool(arguments.multipath)
     twinsite = programs.program(arguments.build, "twinsite")
     suite = arguments.suite or root.machine_suite()
-    nodes.prepare(suite, arguments.full)
+    nodes.prepare(*(() if arguments.qemu else (suite, arguments.full)))
     down(quiet=True)
     layout = Layout(arguments.topology)
     STATE.mkdir(parents=True, mode=0o700)
@@ -118,11 +122,13 @@ def up(arguments):
         STOCK.touch()
     if arguments.full:
         FULL.touch()
+    if arguments.qemu:
+        QEMU_HOSTS.write_text(f"{1 if emulator.has_nested_kvm() else emulator.SLOWDOWN}\n")
     if arguments.node_mib:
         NODE_MIB.write_text(f"{arguments.node_mib}\n")
     layout = current()
     say(f"laying out {len(layout.nodes)} nodes, {len(layout.luns)} LUNs, {len(layout.vms)} guests")
-    programs.install(arguments.build, arguments.suite, arguments.packages)
+    programs.install(arguments.build, suite if arguments.qemu else arguments.suite, arguments.packages)
     remote.make_keys()
     real = arguments.guest_image and RealGuests(arguments.guest_image, arguments.guest_vm or list(layout.vms), arguments.guest_mib)
     files.make_disks(layout, arguments.empty, real, arguments.instance_sectors)
@@ -137,6 +143,8 @@ def up(arguments):
         files.write(nodes.suite_file(node), suite + "\n")
         if arguments.systemd:
             files.write(STATE / "node" / node.name / "systemd", "")
+    if arguments.qemu:
+        system.make_disks(layout, suite, programs.stage(suite) / programs.INBOX)
     network.build(layout, programs.program(arguments.build, "lab-switch"), witness.stations(layout) | bmc.stations(layout))
     pdu.start(layout, programs.program(arguments.build, "pdu-simulator"))
     witness.start(layout)
@@ -147,11 +155,12 @@ def up(arguments):
         power.supply(node)
         if layout.is_crowded and not arguments.empty and not node.remote:
             wait_for_membership(node, min(count, len(layout.members)))
-    in_parallel(lambda node: remote.wait_until_reachable(node, max(60, 15 * len(layout.nodes))), layout.nodes.values())
+    boot_time = 180 if arguments.qemu else max(60, 15 * len(layout.nodes))
+    in_parallel(lambda node: remote.wait_until_reachable(node, boot_time), layout.nodes.values())
     for node in layout.nodes.values():
         programs.check_installed(node)
     say(f"all nodes booted ({time.monotonic() - began:.0f} s)")
-    if time.monotonic() - powered > SLOW_BOOT and not layout.is_crowded:
+    if time.monotonic() - powered > SLOW_BOOT and not layout.is_crowded and not arguments.qemu:
         say("nodes are slow on this machine: Corosync and Pacemaker may miss their deadlines; lab/node-cost tells why")
     if not arguments.bare and not arguments.empty:
         wait_for_cluster(layout, max(180, 30 * len(layout.nodes)))
@@ -169,8 +178,11 @@ def quick_start(arguments: argparse.Namespace) -> None:
     hosts = parser().parse_args(["up", "--stock", "--topology", str(SOURCE / "config" / "stock-hosts.json")])
     hosts.build, hosts.packages, hosts.suite = arguments.build, arguments.packages, arguments.suite
     hosts.owner = 0 if arguments.keep else os.getpid()
+    hosts.full = arguments.minimal_qemu
     try:
         up(hosts)
+        if arguments.minimal_qemu:
+            in_parallel(scenario.reduce_qemu, current().nodes.values())
         with tempfile.TemporaryDirectory(dir="/var/tmp") as storage:
             recovery = Recovery(Path(storage)) if arguments.restore else None
             scenario.run(guest, arguments.logs, arguments.json, recovery)
@@ -453,6 +465,8 @@ def parser():
                          help="like --empty, but they boot with systemd and run what Debian's packages enable")
     command.add_argument("--stock", action="store_true",
                          help="like --systemd, with Debian's libvirt settings, a bridge and no topology, for `twinsite init`")
+    command.add_argument("--qemu", action="store_true",
+                         help="like --stock, as qemu machines with Debian's kernel, KVM and AppArmor; needs twinsite's packages")
     command.add_argument("--full", action="store_true", help="the nodes also have multipath-tools, the NFS server, OVMF and swtpm")
     command.add_argument("--owner", type=int, default=0, help="end the lab when this process ends")
     command.add_argument("--for", dest="seconds", type=int, default=4 * 3600, help="end the lab after this many seconds")
@@ -462,6 +476,7 @@ def parser():
     command.add_argument("--suite", default=os.environ.get("TWINSITE_SUITE"), help="Debian release of the nodes, as for up")
     command.add_argument("--json", type=Path, help="write the results to this file")
     command.add_argument("--logs", type=Path, default=CACHE / "failed-quick-start", help="directory for the logs of a failed run")
+    command.add_argument("--minimal-qemu", action="store_true", help="QEMU is /usr/libexec/qemu-kvm, and has no iSCSI driver")
     command.add_argument("--restore", action="store_true", help="also back up the guest and restore it into a new lab")
     command.add_argument("--keep", action="store_true", help="leave the lab running afterwards")
     if not INSTALLED:  # it reads the manual
@@ -477,6 +492,9 @@ def parser():
         command = add("long-outage", lambda a: long_outage.run(a, run_command), "manage the cluster without a site, then rebuild it")
         add_programs(command)
         long_outage.add_options(command)
+        command = add("stock-hosts", lambda a: stock_hosts.run(a, run_command), "test on Debian's kernel, KVM and AppArmor")
+        add_programs(command)
+        stock_hosts.add_options(command)
     add("instances", lambda arguments: instances.require_single(current()), "fail if a guest has more than one qemu process")
     command = add("check", check, "whether a lab can come up here")
     command.add_argument("--memory-mib", type=int, default=LAB_MIB)

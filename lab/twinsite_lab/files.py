@@ -166,9 +166,13 @@ def lay_out_etc(layout, twinsite, empty, real=None):
             write(etc / path, render(twinsite, layout, kind))
 
 
+def host_identity(node) -> uuid.UUID:
+    return uuid.uuid5(NAMES, "host-" + node.name)
+
+
 def lay_out_nodes(layout):
     for node in layout.machines.values():
-        identity = uuid.uuid5(NAMES, "host-" + node.name)
+        identity = host_identity(node)
         values = {
             "STATE": STATE, "MANAGEMENT": node.management, "REMOTE": "yes" if node.remote else "",
             "DISK_ALIASES": shlex.quote(" ".join(f"{device}:{alias}" for alias, device in node.aliases.items())),

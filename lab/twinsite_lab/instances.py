@@ -30,7 +30,7 @@ def on_node(node: Node) -> set[Instance]:
     """Raises LabError if the node runs and cannot be queried."""
     if nodes.state_of(node) != "on":
         return set()
-    done = remote.call(node, "exec pgrep --list-full ^qemu-system", timeout=20, check=False)
+    done = remote.call(node, "exec pgrep --list-full '^qemu-(system|kvm)'", timeout=20, check=False)
     if done.returncode not in (0, NO_MATCH):
         raise LabError(f"cannot list the qemu processes of {node.name}: {done.stderr.strip()}")
     return parse(node.name, done.stdout)

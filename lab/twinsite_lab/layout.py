@@ -26,13 +26,21 @@ CLIENT_ADDRESS = "192.0.2.1"  # the lab's side of the guests' network
 GUEST_ADDRESS = "192.0.2.10"  # of the Debian guest
 STOCK = STATE / "stock"  # exists if the nodes keep Debian's settings and have no twinsite configuration
 FULL = STATE / "full"  # exists if the nodes have the packages of the optional features
+QEMU_HOSTS = STATE / "qemu"  # exists if the nodes are qemu machines, and holds their slowdown()
 POOL_DISK = "pool"
 OWN_DISK = 15  # the last of the sixteen disks that user-mode Linux has; the LUNs' come from 0 on
 
 
 def device_of(index):
     """A node's disk for a LUN. Those beyond the kernel's own are loop devices (lab/node/services)."""
+    if QEMU_HOSTS.exists():
+        return f"/dev/vd{chr(ord('b') + index)}"
     return f"/dev/ubd{chr(ord('a') + index)}" if index < OWN_DISK else f"/dev/loop{index}"
+
+
+def slowdown() -> int:
+    """The nodes' time passes this many times more slowly than the machine's."""
+    return int(QEMU_HOSTS.read_text()) if QEMU_HOSTS.exists() else 1
 
 
 def fabrics() -> tuple[str, ...]:
@@ -111,7 +119,7 @@ class Layout:
                 outlets=[(supply["pdu"], supply["outlet"]) for supply in spec.get("power", []) if "pdu" in supply],
             )
         self.machines = dict(self.nodes)
-        if FULL.exists() and STOCK.exists():  # a host outside the cluster, which is off until a scenario needs it
+        if FULL.exists() and STOCK.exists() and not QEMU_HOSTS.exists():  # a host outside the cluster, which is off until a scenario needs it
             self.machines["server"] = Node("server", len(self.nodes), self.sites[0], "10.77.1.50", "10.77.2.50",
                                            f"{MANAGEMENT}.{11 + len(self.nodes)}", 512)
         self.members = {name: node for name, node in self.nodes.items() if not node.remote}

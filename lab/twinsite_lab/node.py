@@ -9,7 +9,8 @@ import time
 from pathlib import Path
 
 from . import full_root, kernel, network, root
-from .layout import ALL_NETWORKS, CACHE, FULL, OWN_DISK, SOURCE, STATE, LabError, fabrics
+from .layout import ALL_NETWORKS, CACHE, FULL, OWN_DISK, QEMU_HOSTS, SOURCE, STATE, LabError, fabrics
+from .qemu import host as qemu_host
 
 
 def own_disk(node):
@@ -35,7 +36,8 @@ def process_of(node):
     except (OSError, ValueError):
         return None
     in_the_middle_of_exec = not command and state not in "ZX"
-    return pid if in_the_middle_of_exec or f"umid=twinsite-{node.name}".encode() in command.split(b"\0") else None
+    names = {f"umid=twinsite-{node.name}".encode(), f"twinsite-{node.name}".encode()}
+    return pid if in_the_middle_of_exec or names.intersection(command.split(b"\0")) else None
 
 
 def state_of(node):
@@ -108,10 +110,11 @@ def start_now(node):
         return
     for folder in ("pids", "uml", "console", f"serial/{node.name}", f"node/{node.name}"):
         (STATE / folder).mkdir(parents=True, exist_ok=True)
-    with open(STATE / "console" / f"{node.name}.log", "ab") as console:
+    with open(STATE / "console" / f"{node.name}.log", "ab") as console, contextlib.ExitStack() as sockets:
+        words, cables = qemu_host.command(node, own_disk(node), sockets) if QEMU_HOSTS.exists() else (command_line(node), [])
         process = subprocess.Popen(
-            command_line(node), stdin=subprocess.DEVNULL, stdout=console, stderr=console, start_new_session=True,
-            cwd="/", close_fds=True, env=kernel.environment(STATE / "memory"),
+            words, stdin=subprocess.DEVNULL, stdout=console, stderr=console, start_new_session=True,
+            cwd="/", close_fds=True, pass_fds=cables, env=kernel.environment(STATE / "memory"),
         )  # fmt: skip
     pid_file(node).write_text(f"{process.pid}\n")
     # "taskset" becomes the kernel itself; only then process_of() recognises it.

@@ -10,6 +10,7 @@ from .process import run
 
 BUILD = None if INSTALLED else SOURCE.parent / "build" / "release"
 HELPERS = Path("/usr/libexec/twinsite-lab")
+INBOX = "var/cache/lab-packages"
 PACKAGES = ("twinsite", "resource-agents-twinsite", "fence-agents-netpdu")
 
 
@@ -67,7 +68,7 @@ def offer(folder, suite):
     if not packages:
         raise LabError(f"there are no packages of twinsite for Debian {suite} in {folder}"
                        + ("" if INSTALLED else f": ./run package {suite}"))  # fmt: skip
-    inbox = stage(suite) / "var/cache/lab-packages"
+    inbox = stage(suite) / INBOX
     inbox.mkdir(parents=True)
     for package in packages:
         shutil.copy(package, inbox)

@@ -6,7 +6,7 @@ import subprocess
 import time
 
 from . import network
-from .layout import STATE, LabError
+from .layout import STATE, LabError, slowdown
 from .process import run
 
 
@@ -22,7 +22,7 @@ def command(node, *argv, tty=False):
     control = STATE / "ssh" / f"{node.name}.sock"
     options = {
         "BatchMode": "yes", "StrictHostKeyChecking": "no", "UserKnownHostsFile": "/dev/null", "LogLevel": "ERROR",
-        "ConnectTimeout": "5", "ServerAliveInterval": "10", "ServerAliveCountMax": "3",
+        "ConnectTimeout": 5 * slowdown(), "ServerAliveInterval": 10 * slowdown(), "ServerAliveCountMax": "3",
         "ControlMaster": "auto", "ControlPath": control, "ControlPersist": "60",
     }  # fmt: skip
     words = ["ssh", "-F", "none", "-p", str(network.ssh_port(node)), "-i", str(STATE / "ssh" / "id")]
@@ -34,6 +34,7 @@ def command(node, *argv, tty=False):
 
 def call(node, *argv, timeout=60, input=None, check=True):
     """Runs a command line on a node (its shell sees it, as with ssh). Returns the finished process."""
+    timeout *= slowdown()
     try:
         done = subprocess.run(
             command(node, *argv), timeout=timeout, input=input, text=True, errors="replace",
@@ -54,6 +55,7 @@ def replace_by_session(node, argv):
 
 
 def wait_until_reachable(node, timeout):
+    timeout *= slowdown()
     deadline = time.monotonic() + timeout
     while True:
         with contextlib.suppress(LabError):  # a node among many that boot may be slower than one call

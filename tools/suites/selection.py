@@ -26,7 +26,7 @@ SUITES = [
     Suite("quick-start", "quick-start ", default=True),
     Suite("cluster", "cluster "),
     Suite("scenarios", "scenarios "),
-    Suite("qemu-hosts", r"scenarios host\.xen"),
+    Suite("qemu-hosts", r"scenarios (host\.xen|cluster\.stock_hosts)"),
     Suite("moves", "moves "),
     Suite("vmware", commands=("./run vmware",)),
     Suite("sanitize", commands=("./run sanitize",)),
@@ -46,11 +46,11 @@ MINUTES = {name: minutes for minutes, names in {
     8: "one_writer systemd cold_start vip_takeover",
     10: "conformance takeover fencing storage_thin",
     12: "mirror site_actions losses storage_thick target_moves volumes",
-    15: "host truth weekly vm_migration recovery tpm_reservations datastore_images",
+    15: "minimal_qemu host truth weekly vm_migration recovery tpm_reservations datastore_images",
     20: "load remote power xen vmware",
     25: "by_hand_pcs by_hand_crm life_cycle isolation deploy disk_moves fuzz",
     30: "safety second_fault multipath package campaign",
-    45: "long_outage one_fault planned_work arbitrated sanitize upgrade upgrade-release",
+    45: "stock_hosts long_outage one_fault planned_work arbitrated sanitize upgrade upgrade-release",
 }.items() for name in names.split()}
 UNKNOWN_MINUTES = 30
 

@@ -4,7 +4,7 @@ import threading
 
 from .. import instances
 from ..instances import Instance
-from ..layout import LabError, Layout
+from ..layout import LabError, Layout, slowdown
 
 INTERVAL = 2  # seconds
 
@@ -26,7 +26,7 @@ class Census:
         self.thread.join(120)
 
     def watch(self) -> None:
-        while not self.stopping.wait(INTERVAL):
+        while not self.stopping.wait(INTERVAL * slowdown()):
             seen: set[Instance] = set()
             for node in self.layout.nodes.values():
                 try:

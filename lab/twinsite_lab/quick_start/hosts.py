@@ -13,7 +13,7 @@ from typing import Any
 from xml.etree import ElementTree
 
 from .. import files, pdu, remote
-from ..layout import STATE, LabError, Layout, Node, device_of
+from ..layout import STATE, LabError, Layout, Node, device_of, slowdown
 from .image import Image
 from .page import Page
 
@@ -22,6 +22,7 @@ FAILBACK_TIMEOUT = 600  # seconds; `init` sets a delay of 120
 
 
 def wait_for(what: str, condition: Callable[[], object], timeout: float, interval: float = 3) -> None:
+    timeout, interval = timeout * slowdown(), interval * slowdown()
     deadline = time.monotonic() + timeout
     while True:
         cause = ""

@@ -1,16 +1,14 @@
 """The Debian guest: a bootable qcow2 image with PostgreSQL, built from packages and cached."""
 
-import hashlib
 import os
 import shutil
 import struct
-from collections.abc import Callable
 from dataclasses import dataclass
 from pathlib import Path
 
 from .. import root
-from ..cache import locked
-from ..layout import CACHE, GUEST_ADDRESS, SOURCE
+from ..cache import cached
+from ..layout import GUEST_ADDRESS, SOURCE
 from ..mirror import apt_options, mirror
 from ..process import run
 
@@ -52,18 +50,6 @@ def ensure() -> Image:
     return Image(cached("guest-image", recipe, lambda directory: assemble(tree, directory)) / "debian.qcow2", tree)
 
 
-def cached(name: str, recipe: list[str], build: Callable[[Path], None]) -> Path:
-    directory: Path = CACHE / f"{name}-{hashlib.sha256(repr(recipe).encode()).hexdigest()[:12]}"
-    with locked(name):
-        if not directory.exists():
-            partial = directory.with_suffix(".part")
-            run("rm", "-rf", "--one-file-system", partial, timeout=300)
-            partial.mkdir(parents=True)
-            build(partial)
-            partial.rename(directory)
-    return directory
-
-
 def install(tree: Path) -> None:
     print("lab: installing the Debian guest's packages (a few minutes, once)", flush=True)
     suite = root.machine_suite()
@@ -73,10 +59,18 @@ def install(tree: Path) -> None:
         suite, tree, f"deb {mirror()} {suite} main", timeout=1800)  # fmt: skip
 
 
-def boot_sector(loader: bytes) -> bytes:
+def boot_sector(loader: bytes, size_mib: int) -> bytes:
     """GRUB's first stage and a partition table with one bootable Linux partition that starts at 1 MiB."""
-    partition = struct.pack("<B3xB3xII", 0x80, 0x83, MIB // SECTOR, FILE_SYSTEM_MIB * MIB // SECTOR)
+    partition = struct.pack("<B3xB3xII", 0x80, 0x83, MIB // SECTOR, size_mib * MIB // SECTOR)
     return loader[:440].ljust(446, b"\0") + partition.ljust(64, b"\0") + b"\x55\xaa"
+
+
+def write_disk(raw: Path, system: Path, loader: bytes, size_mib: int) -> None:
+    """SYSTEM has the rest of GRUB in /boot/core.img."""
+    raw.write_bytes(boot_sector(loader, size_mib) + (system / "boot/core.img").read_bytes())
+    os.truncate(raw, (size_mib + 1) * MIB)
+    run("mke2fs", "-q", "-F", "-t", "ext4", "-E", f"offset={MIB},nodiscard,lazy_itable_init=0", "-d", system, raw, f"{size_mib}M",
+        timeout=600)  # fmt: skip
 
 
 def assemble(tree: Path, directory: Path) -> None:
@@ -86,10 +80,7 @@ def assemble(tree: Path, directory: Path) -> None:
     run("cp", "-a", tree, system, timeout=600)
     run("cp", "-r", "--no-target-directory", OVERLAY, system)
     run("chroot", system, "/usr/local/sbin/prepare-image", f"{GUEST_ADDRESS}/24", timeout=600)
-    raw.write_bytes(boot_sector((system / "boot/boot.img").read_bytes()) + (system / "boot/core.img").read_bytes())
-    os.truncate(raw, (FILE_SYSTEM_MIB + 1) * MIB)
-    run("mke2fs", "-q", "-F", "-t", "ext4", "-E", f"offset={MIB},nodiscard,lazy_itable_init=0", "-d", system, raw,
-        f"{FILE_SYSTEM_MIB}M", timeout=600)  # fmt: skip
+    write_disk(raw, system, (system / "boot/boot.img").read_bytes(), FILE_SYSTEM_MIB)
     libraries = root.ensure() / "usr/lib/x86_64-linux-gnu"  # qemu-img is installed for the nodes only
     run(libraries / "ld-linux-x86-64.so.2", "--library-path", libraries, root.ensure() / "usr/bin/qemu-img",
         "convert", "-f", "raw", "-O", "qcow2", raw, directory / "debian.qcow2", timeout=600)  # fmt: skip

@@ -27,6 +27,13 @@ def require(holds: bool, failure: str) -> None:
         raise LabError(failure)
 
 
+def reduce_qemu(node: Node) -> None:
+    """As on Red Hat Enterprise Linux."""
+    remote.call(node, "dpkg --remove --force-depends qemu-block-extra && rm -rf /run/qemu && "
+                      "mv /usr/bin/qemu-system-x86_64 /usr/libexec/qemu-kvm && rm /usr/bin/qemu-system-* /usr/bin/kvm && "
+                      "systemctl try-restart libvirtd", timeout=300)
+
+
 class Events:
     def __init__(self, hosts: Hosts, client: Client, census: Census) -> None:
         self.hosts = hosts
@@ -64,7 +71,7 @@ class Events:
 
     def first_boot(self) -> None:
         self.wait_for_commit()
-        user = remote.call(self.hosts.location(VM), "ps -o user:32= -C qemu-system-x86_64").stdout.strip()
+        user = remote.call(self.hosts.location(VM), "ps -o user:32= -C qemu-system-x86_64,qemu-kvm").stdout.strip()
         require(user == "libvirt-qemu", f'qemu runs as "{user}" instead of libvirt-qemu')
         key = (STATE / "ssh" / "id.pub").read_text().split()[1]
         require(key in self.hosts.run_in_guest(GUEST, "/usr/local/sbin/run-cloud-init"), "cloud-init did not install the ssh key")

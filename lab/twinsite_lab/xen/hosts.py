@@ -11,7 +11,9 @@ from collections.abc import Callable
 from contextlib import ExitStack
 from pathlib import Path
 
+from .. import full_root
 from ..layout import SOURCE, LabError
+from ..qemu import emulator
 from . import system
 
 MIB = 1024 * 1024
@@ -57,18 +59,15 @@ class Host:
         """Starts the machine without waiting for its boot. Host 1 must be started first."""
         self.name = f"xen{number}"
         self.console = directory / f"{self.name}.log"
-        share = "local,security_model=none,readonly=on,multidevs=remap"
         command = [
-            str(SOURCE.parent / "tests/support/in-root"), "--bind", f"{root}=/mnt", "--bind", f"{directory}=/lab",
-            "qemu-system-x86_64", "-accel", "tcg", "-cpu", "qemu64,+npt", "-m", "1536", "-nodefaults", "-display", "none",
-            "-no-reboot", "-serial", "stdio", "-kernel", "/mnt/boot/xen", "-append", XEN_OPTIONS,
-            "-initrd", f"/mnt/boot/vmlinux {system.KERNEL_OPTIONS} lab_host={number},/lab/initrd",
-            "-virtfs", f"{share},path=/mnt,mount_tag=root", "-virtfs", f"{share},path=/lab,mount_tag=lab",
-            "-drive", "file=/lab/guest.raw,format=raw,if=virtio,cache=unsafe,file.locking=off",
-            "-drive", "file=/lab/grants.raw,format=raw,if=virtio,cache=unsafe,file.locking=off",
-            "-netdev", f"stream,id=net,addr.type=unix,addr.path=/lab/network,server={'on' if number == 1 else 'off'}",
+            *emulator.command(full_root.ensure(), self.name, 1536), "-accel", "tcg", "-cpu", "qemu64,+npt",
+            "-kernel", f"{root}/boot/xen", "-append", XEN_OPTIONS,
+            "-initrd", f"{root}/boot/vmlinux {system.KERNEL_OPTIONS} lab_host={number},{directory}/initrd",
+            *emulator.share(root, "root"), *emulator.share(directory, "lab"),
+            *emulator.disk(directory / "guest.raw"), *emulator.disk(directory / "grants.raw"),
+            "-netdev", f"stream,id=net,addr.type=unix,addr.path={directory}/network,server={'on' if number == 1 else 'off'}",
             "-device", f"virtio-net,netdev=net,romfile=,mac=52:54:00:00:00:0{number}",
-            "-chardev", f"socket,id=shell,path=/lab/{self.name},server=on,wait=off",
+            "-chardev", f"socket,id=shell,path={directory}/{self.name},server=on,wait=off",
             "-device", "virtio-serial", "-device", "virtserialport,chardev=shell",
         ]  # fmt: skip
         with open(self.console, "w") as log:

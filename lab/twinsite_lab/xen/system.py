@@ -8,9 +8,9 @@ import tempfile
 from pathlib import Path
 
 from .. import full_root
+from ..cache import cached
 from ..layout import SOURCE
 from ..process import run
-from ..quick_start.image import cached
 
 FILES = SOURCE / "xen"
 PACKAGES = ["xen-system-amd64", "libvirt-daemon-driver-xen", "grub-xen-host", "qemu-system-xen"]

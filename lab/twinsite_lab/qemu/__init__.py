@@ -1,0 +1,1 @@
+"""Hosts that are qemu machines with Debian's own kernel, instead of user-mode Linux."""

@@ -1,0 +1,162 @@
+"""The steps, in order."""
+
+import re
+from collections.abc import Callable
+from xml.etree import ElementTree
+
+from .. import power, remote
+from ..features import multipath, one_fault
+from ..features.counter import Counter, acknowledged
+from ..features.lab import GUEST, RECOVERY, Lab, documented, once, require, wait_for
+from ..layout import STATE
+from ..life_cycle.cluster import TOPOLOGY
+from ..quick_start import page
+from ..quick_start.scenario import Events
+from ..real_guest import QEMU
+
+QUICK_START = "quick-start.md"
+BACKUPS = "/mnt/backup/metro"
+SMALL_GUESTS = {"onfile": "store", "onpaths": "green/onpaths", "onlun": "rz1/onlun"}
+PROPERTIES = """\
+uname -r | grep -v cloud | grep amd64 && test $(nproc) = 2 && test -c /dev/kvm && test -c /dev/watchdog &&
+grep -x 'libvirtd (enforce)' /sys/kernel/security/apparmor/profiles && firewall-cmd --state && cat /proc/1/comm"""
+
+
+class KvmCounter(Counter):
+    def domain(self) -> ElementTree.Element:
+        domain = super().domain()
+        domain.set("type", "kvm")
+        for workaround in domain.findall(f"{{{QEMU}}}*"):
+            domain.remove(workaround)
+        return domain
+
+
+def require_confined(lab: Lab, guest: str) -> None:
+    described = lab.output(f"virsh dumpxml {guest}; ps -o label= -C qemu-system-x86_64", lab.hosts.location(f"vm_{guest}"))
+    require("<domain type='kvm'" in described and "(enforce)" in described and "unconfined" not in described,
+            f"{guest} is not a KVM guest that AppArmor confines")
+
+
+def hosts(lab: Lab) -> None:
+    once("prepared", lambda: lab.hosts.provide_prerequisites(lab.image))
+    for node in lab.layout.nodes.values():
+        lab.run(PROPERTIES, node)
+
+
+def deploy(lab: Lab) -> None:
+    """The page's commands without its second host in each site. firewalld has its default zone."""
+    init = re.sub(r",rz.-b| --outlet rz.-b=\S+", "", documented(QUICK_START, "twinsite init"))
+    require("every host failure requires an operator" in lab.run(init), "init does not say what two hosts lack")
+    lab.run(f"jq '.policy.failback_delay = 10' {TOPOLOGY} >edited && cat edited >{TOPOLOGY}")
+    refusal = lab.run(documented(QUICK_START, "twinsite deploy"), status=1)
+    remedies = re.findall(r'^(\S+) +ERROR +firewall .*TCP 7789 .*UDP 5405 .* run "(.*)" there', refusal, re.MULTILINE)
+    require(len(remedies) == len(lab.layout.nodes), "the preflight does not name the blocked ports of each host")
+    for name, remedy in remedies:
+        lab.run(remedy, lab.node(name))
+    lab.hosts.run(documented(QUICK_START, "twinsite deploy"))
+
+
+def quick_start(lab: Lab) -> None:
+    lab.hosts.page = page.Page(page.PATH.read_text())
+    for command in ("twinsite init", "twinsite deploy"):
+        lab.hosts.page.take(command)
+    create = lab.hosts.page.take("twinsite vm add")
+    once("guest", lambda: lab.hosts.run(create))
+    lab.repair()
+    lab.hosts.type("twinsite status")
+    with lab.committing() as measure:
+        require_confined(lab, GUEST)
+        warnings = lab.output(f"grep 'warning:' /var/log/libvirt/qemu/{GUEST}.log || true", lab.host())
+        require("depends on other features" not in warnings, f"the CPU baseline is inconsistent: {warnings}")
+        events = Events(lab.hosts, lab.client, None)  # type: ignore[arg-type]
+        measure("live migration", events.live_migration, False)
+        measure("LUN move", events.lun_move, False)
+        measure("power failure", events.site_failure, True)
+    require(not lab.hosts.page.remaining, f"not run: {lab.hosts.page.remaining}")
+    lab.run(f"twinsite vm stop {GUEST} --yes")
+
+
+def small_guests(lab: Lab, title: str, action: Callable[[], None], restarts: int) -> None:
+    counters = [Counter(lab, name) for name in SMALL_GUESTS]
+    boots = [each.boots() for each in counters]
+    action()
+    for each, before in zip(counters, boots):
+        each.wait_for_writes(RECOVERY)
+        each.verify()
+        require(each.boots() - before == restarts, f"{title}: {each.name} restarted {each.boots() - before} times")
+    print(f"\nRESULT {title}: no write lost, {restarts} restarts of each guest", flush=True)
+
+
+def storage_kinds(lab: Lab) -> None:
+    lab.repair()
+    datastore = "twinsite lun add store --datastore --home rz2 --size 128M --ip 10.77.2.111/24 --yes"
+    once("store", lambda: lab.hosts.run(datastore))
+    once("green", lambda: lab.hosts.run(multipath.add_command(lab, "green")))
+    for name, volume in SMALL_GUESTS.items():
+        once(name, lambda: KvmCounter(lab, name).create(volume))
+        Counter(lab, name).wait_for_writes(RECOVERY)
+        require_confined(lab, name)
+
+
+def backup(lab: Lab) -> None:
+    """The commands of backup.md, which include pcs. The guest must continue from the time of the backup."""
+    guest = Counter(lab, "onlun")
+
+    def follow(start: str) -> None:
+        lab.hosts.run(documented("backup.md", start).replace("web", guest.name))
+
+    lab.output(f"mkdir -p {BACKUPS}")
+    guest.verify()
+    earliest = guest.latest()
+    follow("twinsite backup web")
+    latest = guest.latest()
+    guest.wait_for_writes()
+    lab.run(f"twinsite vm stop {guest.name} --force --yes")  # it ignores the power button
+    for log in STATE.glob(f"serial/*/{guest.name}.log"):
+        log.unlink()
+    for start in ("pcs resource disable", f"twinsite restore web --from {BACKUPS} --yes", "pcs resource enable"):
+        follow(start)
+    guest.wait_for_writes(RECOVERY)
+    first = min(number for log in guest.logs() for number in acknowledged(log))
+    print(f"\nRESULT restore: backed up between writes {earliest} and {latest}, continued with {first}", flush=True)
+    require(earliest < first <= latest + 1, "the restore has other data than the backup")
+
+
+def reboot(lab: Lab) -> None:
+    """Without a drain. All three guests migrate away and back."""
+    def action() -> None:
+        before = lab.hosts.boot_ids()
+        remote.call(lab.node("rz2-a"), "systemctl reboot", check=False)
+        wait_for("the host to boot", lambda: lab.hosts.boot_ids() != before, RECOVERY, interval=10)
+        lab.repair()
+        lab.hosts.wait_for_failback()
+
+    small_guests(lab, "reboot", action, 0)
+
+
+def abandoned_writes(lab: Lab) -> None:
+    def action() -> None:
+        lab.run("/lab/source/abandoned-writes rz1 scratch", lab.hosts.location("target_rz1"))
+
+    once("scratch", lambda: lab.hosts.run("twinsite volume add rz1/scratch --size 16M --yes"))
+    small_guests(lab, "suspended mirror", action, 0)
+
+
+def cold_start(lab: Lab) -> None:
+    """A volume holds a member of a guest's RAID, and the hosts boot with an initramfs that has mdadm."""
+    def action() -> None:
+        for state in ("off", "on"):
+            for node in lab.layout.nodes.values():
+                power.switch(node, state)
+        lab.repair()
+
+    device = lab.output(f"jq -r .luns.rz1.volumes.scratch.device {TOPOLOGY}")
+    lab.run(f"{one_fault.RAID_MEMBER}; dd if=/root/member of={device} bs=1M oflag=direct", lab.hosts.location("target_rz1"))
+    for node in lab.layout.nodes.values():
+        lab.run("lsinitramfs /initrd.img | grep -e sbin/mdadm -e twinsite && sync", node)
+    small_guests(lab, "cold start with a guest's RAID member", action, 1)
+    for node in lab.layout.nodes.values():
+        require("md12" not in lab.run("modprobe md_mod && cat /proc/mdstat", node), f"{node.name} has assembled the guest's RAID")
+
+
+STEPS = (hosts, deploy, quick_start, storage_kinds, backup, abandoned_writes, reboot, cold_start)
