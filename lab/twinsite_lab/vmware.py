@@ -40,7 +40,7 @@ def build_disk(tree: Path, converter: Path, directory: Path) -> None:
     shutil.copy(PREPARE, system / "usr/local/sbin")
     run("chroot", system, f"/usr/local/sbin/{PREPARE.name}", f"{GUEST_ADDRESS}/24", FILE_SYSTEM_UUID, timeout=1800)
     efi, efi_offset = (system / "boot/efi.img").read_bytes(), (FILE_SYSTEM_MIB + 1) * MIB
-    first_sector = bytearray(image.boot_sector((system / "boot/boot.img").read_bytes()))
+    first_sector = bytearray(image.boot_sector((system / "boot/boot.img").read_bytes(), FILE_SYSTEM_MIB))
     struct.pack_into("<4xB3xII", first_sector, 462, 0xEF, efi_offset // SECTOR, len(efi) // SECTOR)
     with open(raw, "wb") as disk:
         disk.write(first_sector + (system / "boot/bios.img").read_bytes())
