@@ -2,6 +2,7 @@
 
 #include <twinsite/base/snapshot_conventions.hpp>
 #include <twinsite/deploy/thin_pool.hpp>
+#include <twinsite/site/pool_layout.hpp>
 
 #include <fmt/format.h>
 
@@ -20,26 +21,6 @@ constexpr std::int64_t group_share_percent = 95;
 constexpr std::int64_t smallest_thin_pool_mib = 128;
 constexpr std::chrono::minutes pool_creation_timeout{5};
 
-struct PoolLayout {
-    std::int64_t chunk_kib = 64;
-    std::int64_t metadata_mib = 0; ///< LVM keeps a spare volume of the same size
-};
-
-/// Twice what lvmthin(7) needs for each chunk, because snapshots have their own mappings.
-PoolLayout pool_layout(std::int64_t data_mib) {
-    constexpr std::int64_t bytes_per_chunk = 128;
-    constexpr std::int64_t smallest_metadata_mib = 8;
-    constexpr std::int64_t largest_metadata_mib = 15360;
-    PoolLayout layout;
-    for (;; layout.chunk_kib *= 2) {
-        layout.metadata_mib =
-            std::max(smallest_metadata_mib, data_mib / layout.chunk_kib * bytes_per_chunk / 1024);
-        if (layout.metadata_mib <= largest_metadata_mib) {
-            return layout;
-        }
-    }
-}
-
 bool lacks_a_disk(const site::Topology& topology, const Reports& reports, const std::string& node) {
     return std::ranges::any_of(topology.luns, [&](const site::Lun& lun) {
         return std::ranges::any_of(lun.volumes, [&](const site::Volume& volume) {
@@ -55,7 +36,7 @@ bool lacks_a_disk(const site::Topology& topology, const Reports& reports, const 
 Result<Step> plan_thin_pool(const site::Node& node, Lvm& lvm) {
     const std::string group = node.pool.substr(0, node.pool.find('/'));
     const std::string name = node.pool.substr(group.size() + 1);
-    const auto [chunk_kib, metadata_mib] = pool_layout(node.pool_mib);
+    const auto [chunk_kib, metadata_mib] = site::pool_layout(node.pool_mib);
     TRY(lvm.check_allocation(group, {node.pool_mib << 20, metadata_mib << 20, metadata_mib << 20}));
     lvm.add({.full_name = node.pool,
              .name = name,
@@ -89,7 +70,8 @@ site::Topology with_thin_pools(site::Topology topology, const Reports& reports) 
         if (group == pools.end() || node.pool.find('/') != std::string::npos) {
             continue;
         }
-        const std::int64_t metadata = 2 * (pool_layout(group->free_mib).metadata_mib + extent_mib);
+        const std::int64_t metadata =
+            2 * (site::pool_layout(group->free_mib).metadata_mib + extent_mib);
         const std::int64_t mib = (group->free_mib - metadata) * group_share_percent / 100;
         if (mib >= smallest_thin_pool_mib) {
             node.pool = fmt::format("{}/{}", group->name, thin_pool_name);

@@ -5,6 +5,7 @@
 #include <twinsite/base/canonical.hpp>
 #include <twinsite/base/text.hpp>
 #include <twinsite/site/lun_size.hpp>
+#include <twinsite/site/pool_layout.hpp>
 #include <twinsite/site/render.hpp>
 #include <twinsite/site/storage.hpp>
 #include <twinsite/site/times.hpp>
@@ -114,6 +115,16 @@ bool is_all_thin(const Topology& topology, const Lun& lun) {
     });
 }
 
+/// DRBD raises a smaller granularity to this, and then never agrees with its file.
+std::int64_t largest_chunk_kib(const Topology& topology, const Lun& lun) {
+    constexpr std::int64_t drbd_limit_kib = 1024;
+    std::int64_t pool_mib = 0;
+    for (const Node& node : topology.nodes) {
+        pool_mib = std::max(pool_mib, lun.has_replica_on(node.name) ? node.pool_mib : 0);
+    }
+    return std::min(pool_layout(pool_mib).chunk_kib, drbd_limit_kib);
+}
+
 /// The wire carries corosync and iSCSI too. So a resync keeps only 10 ms of data under way
 /// (c-fill-target), slows down while guests write (c-min-rate), and only one runs for each pair of
 /// nodes. csums-alg makes a resync skip what has the same checksum on both sides: only a strong one
@@ -132,7 +143,9 @@ std::string disk_section(const Topology& topology, const Lun& lun) {
                     is_nine(lun) ? "" : fencing(lun), std::max<std::int64_t>(1, rate / 100),
                     std::max<std::int64_t>(1, rate / 4), rate, std::max<std::int64_t>(1, rate / 4));
     if (is_all_thin(topology, lun)) {
-        out += "        rs-discard-granularity 65536;\n"; // a resync must not allocate zeroes
+        // A resync must not allocate zeroes.
+        out += fmt::format("        rs-discard-granularity {};\n", largest_chunk_kib(topology, lun)
+                                                                       << 10);
     }
     if (lun.mirror.al_extents > 0) {
         out += fmt::format("        al-extents {};\n", lun.mirror.al_extents);

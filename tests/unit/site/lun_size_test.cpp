@@ -89,6 +89,20 @@ TEST_F(LunSize, timeouts_grow_and_an_untested_size_is_reported) {
     EXPECT_EQ(reports(), 1);
 }
 
+TEST_F(LunSize, a_resync_discards_whole_chunks_of_a_thin_pool) {
+    for (Replica& replica : first.volumes.front().replicas) {
+        replica.disk = "/dev/vg/v0";
+    }
+    for (const auto& [mib, bytes] : {std::pair(1 << 20, 65536), {20 << 20, 262144}}) {
+        for (Node& node : topology.nodes) {
+            node.pool = "vg/thin";
+            node.pool_mib = node.site == first.home ? 1024 : mib;
+        }
+        EXPECT_THAT(file(first),
+                    ::testing::HasSubstr(fmt::format("rs-discard-granularity {};", bytes)));
+    }
+}
+
 TEST_F(LunSize, new_volumes_go_to_the_node_that_serves_the_least) {
     const auto chosen = [this] { return least_used_lun(topology, {&first, &second}); };
     first.volumes.front().size_mib = second.volumes.front().size_mib = 1024;
