@@ -1,6 +1,7 @@
 #include "agents/mirror/busy_disk.hpp"
 #include "agents/mirror/mirror_agent.hpp"
 #include "agents/mirror/settings.hpp"
+#include "ocf/fallback_result.hpp"
 
 #include <twinsite/block/holders.hpp>
 #include <twinsite/log/log.hpp>
@@ -45,6 +46,9 @@ struct Assembly {
                  },
                  [this](Error& error, const Deadline& deadline) {
                      return free_busy_disk(error, runner, deadline);
+                 },
+                 [timeout = request.timeout](ocf::ExitCode code) {
+                     ocf::exit_before_timeout(code, timeout);
                  }},
                 request.deadline) {}
 

@@ -165,6 +165,9 @@ Outcome MirrorAgent::monitor(bool recurring, bool recorded) {
     if (plain.state == State::stopped) {
         return Outcome::of(ExitCode::not_running);
     }
+    if (recurring && (plain.state == State::promoted || plain.state == State::unpromoted)) {
+        adapters_.fall_back_on(code_of(plain.state));
+    }
     watch_link();
     // A timeout would restart a healthy LUN. What an overloaded node omits is due again soon.
     const Deadline chores = deadline_.within(adapters_.clock, deadline_.left(adapters_.clock) / 2);

@@ -37,6 +37,8 @@ public:
         std::function<bool(Error&, const Deadline&)> free_disk = [](Error&, const Deadline&) {
             return false;
         };
+        /// What a recurring monitor reports if it runs out of time.
+        std::function<void(ocf::ExitCode)> fall_back_on = [](ocf::ExitCode) {};
     };
 
     MirrorAgent(Settings settings, Adapters adapters, Deadline deadline);

@@ -96,7 +96,9 @@ protected:
         return {settings,
                 {drbd, score, caretaker, watcher, clock,
                  [](int) { return std::vector<std::string>{"qemu (pid 7)"}; },
-                 [this](int, const Deadline&) { unused_above = false; }},
+                 [this](int, const Deadline&) { unused_above = false; },
+                 [](Error&, const Deadline&) { return false; },
+                 [this](ocf::ExitCode code) { fallback = code; }},
                 Deadline::after(clock, timeout)};
     }
     [[nodiscard]] Milliseconds elapsed() const {
@@ -105,6 +107,7 @@ protected:
 
     Settings settings{.resource = "red"};
     bool unused_above = false; ///< something lies on the device that nobody uses
+    std::optional<ocf::ExitCode> fallback;
     testing::FakeClock clock;
     TimePoint begin = clock.now();
     testing::FakeMirror drbd;

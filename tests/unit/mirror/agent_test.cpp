@@ -354,6 +354,16 @@ protected:
     }
 };
 
+TEST_F(MirrorActions, only_a_recurring_monitor_of_a_running_replica_has_a_fallback_result) {
+    agent().monitor(true);
+    ASSERT_EQ(agent().start().code, ExitCode::success);
+    agent().monitor(false);
+    EXPECT_EQ(fallback, std::nullopt);
+    ASSERT_EQ(agent().promote().code, ExitCode::success);
+    const ExitCode promoted = agent().monitor(true).code;
+    EXPECT_EQ(fallback, promoted);
+}
+
 TEST_F(MirrorTakeover, keeps_the_score_until_the_promotion_or_the_next_monitor) {
     EXPECT_EQ(score_after("10000"), "10000");
     agent().monitor(true);
