@@ -1,22 +1,26 @@
 """The steps, in order."""
 
 import re
-from collections.abc import Callable
+from collections.abc import Callable, Collection
 from xml.etree import ElementTree
 
 from .. import power, remote
 from ..features import multipath, one_fault
 from ..features.counter import Counter, acknowledged
 from ..features.lab import GUEST, RECOVERY, Lab, documented, once, require, wait_for
-from ..layout import STATE
+from ..layout import STATE, slowdown
 from ..life_cycle.cluster import TOPOLOGY
 from ..quick_start import page
-from ..quick_start.scenario import Events
+from ..quick_start.census import Census
+from ..quick_start.scenario import NEW_HOME, Events
 from ..real_guest import QEMU
 
 QUICK_START = "quick-start.md"
 BACKUPS = "/mnt/backup/metro"
 SMALL_GUESTS = {"onfile": "store", "onpaths": "green/onpaths", "onlun": "rz1/onlun"}
+# An emulated host's memory is corrupted within minutes by a KVM guest that takes interrupts. There, the page's guest is this
+# boot sector (cli, hlt, jump back), and the small guests are emulated.
+HALT = b"\xfa\xf4\xeb\xfc".ljust(510, b"\0") + b"\x55\xaa"
 PROPERTIES = """\
 uname -r | grep -v cloud | grep amd64 && test $(nproc) = 2 && test -c /dev/kvm && test -c /dev/watchdog &&
 grep -x 'libvirtd (enforce)' /sys/kernel/security/apparmor/profiles && firewall-cmd --state && cat /proc/1/comm"""
@@ -33,8 +37,8 @@ class KvmCounter(Counter):
 
 def require_confined(lab: Lab, guest: str) -> None:
     described = lab.output(f"virsh dumpxml {guest}; ps -o label= -C qemu-system-x86_64", lab.hosts.location(f"vm_{guest}"))
-    require("<domain type='kvm'" in described and "(enforce)" in described and "unconfined" not in described,
-            f"{guest} is not a KVM guest that AppArmor confines")
+    require("(enforce)" in described and "unconfined" not in described, f"AppArmor does not confine {guest}")
+    require("<domain type='kvm'" in described or (guest != GUEST and slowdown() > 1), f"{guest} is not a KVM guest")
 
 
 def hosts(lab: Lab) -> None:
@@ -56,35 +60,16 @@ def deploy(lab: Lab) -> None:
     lab.hosts.run(documented(QUICK_START, "twinsite deploy"))
 
 
-def quick_start(lab: Lab) -> None:
-    lab.hosts.page = page.Page(page.PATH.read_text())
-    for command in ("twinsite init", "twinsite deploy"):
-        lab.hosts.page.take(command)
-    create = lab.hosts.page.take("twinsite vm add")
-    once("guest", lambda: lab.hosts.run(create))
-    lab.repair()
-    lab.hosts.type("twinsite status")
-    with lab.committing() as measure:
-        require_confined(lab, GUEST)
-        warnings = lab.output(f"grep 'warning:' /var/log/libvirt/qemu/{GUEST}.log || true", lab.host())
-        require("depends on other features" not in warnings, f"the CPU baseline is inconsistent: {warnings}")
-        events = Events(lab.hosts, lab.client, None)  # type: ignore[arg-type]
-        measure("live migration", events.live_migration, False)
-        measure("LUN move", events.lun_move, False)
-        measure("power failure", events.site_failure, True)
-    require(not lab.hosts.page.remaining, f"not run: {lab.hosts.page.remaining}")
-    lab.run(f"twinsite vm stop {GUEST} --yes")
-
-
-def small_guests(lab: Lab, title: str, action: Callable[[], None], restarts: int) -> None:
+def small_guests(lab: Lab, title: str, action: Callable[[], None], restarted: Collection[str] = ()) -> None:
     counters = [Counter(lab, name) for name in SMALL_GUESTS]
     boots = [each.boots() for each in counters]
     action()
     for each, before in zip(counters, boots):
         each.wait_for_writes(RECOVERY)
         each.verify()
-        require(each.boots() - before == restarts, f"{title}: {each.name} restarted {each.boots() - before} times")
-    print(f"\nRESULT {title}: no write lost, {restarts} restarts of each guest", flush=True)
+        restarts = each.boots() - before
+        require(restarts == (each.name in restarted), f"{title}: {each.name} restarted {restarts} times")
+    print(f"\nRESULT {title}: no write lost; restarted: {', '.join(restarted) or 'none'}", flush=True)
 
 
 def storage_kinds(lab: Lab) -> None:
@@ -93,9 +78,47 @@ def storage_kinds(lab: Lab) -> None:
     once("store", lambda: lab.hosts.run(datastore))
     once("green", lambda: lab.hosts.run(multipath.add_command(lab, "green")))
     for name, volume in SMALL_GUESTS.items():
-        once(name, lambda: KvmCounter(lab, name).create(volume))
+        once(name, lambda: (KvmCounter if slowdown() == 1 else Counter)(lab, name).create(volume))
         Counter(lab, name).wait_for_writes(RECOVERY)
         require_confined(lab, name)
+    for node in lab.layout.nodes.values():
+        require(not lab.run("drbdadm --dry-run adjust all", node), f"DRBD on {node.name} does not agree with its files")
+
+
+class CountedEvents(Events):
+    def wait_for_commit(self) -> None:
+        """small_guests() waits for the guests' writes instead."""
+
+
+def quick_start(lab: Lab) -> None:
+    lab.repair()
+    lab.hosts.page = page.Page(page.PATH.read_text())
+    for command in ("twinsite init", "twinsite deploy"):
+        lab.hosts.page.take(command)
+    if slowdown() > 1:
+        (STATE / "halt.raw").write_bytes(HALT)
+        lab.output("rm -f debian.qcow2 && qemu-img convert -O qcow2 /lab/state/halt.raw debian.qcow2")
+    create = lab.hosts.page.take("twinsite vm add")
+    once("guest", lambda: lab.hosts.run(create))
+    lab.hosts.settle()
+    lab.hosts.type("twinsite status")
+    require_confined(lab, GUEST)
+    warnings = lab.output(f"grep 'warning:' /var/log/libvirt/qemu/{GUEST}.log || true", lab.host())
+    require("depends on other features" not in warnings, f"the CPU baseline is inconsistent: {warnings}")
+    events = CountedEvents(lab.hosts, lab.client, Census(lab.layout))
+    small_guests(lab, "live migration", events.live_migration)
+    small_guests(lab, "LUN move", events.lun_move)
+    lab.hosts.settle()
+    victims = [name for name in SMALL_GUESTS if lab.hosts.location(f"vm_{name}").site == NEW_HOME]
+    small_guests(lab, "power failure", events.site_failure, victims)
+    lab.hosts.settle()
+    require_confined(lab, GUEST)
+    if slowdown() == 1:
+        lab.wait_for_guest()
+    require(not lab.hosts.page.remaining, f"not run: {lab.hosts.page.remaining}")
+    lab.run(f"twinsite vm stop {GUEST} --force --yes")  # a boot sector ignores the power button
+    lab.repair()
+    lab.hosts.wait_for_failback()
 
 
 def backup(lab: Lab) -> None:
@@ -131,32 +154,32 @@ def reboot(lab: Lab) -> None:
         lab.repair()
         lab.hosts.wait_for_failback()
 
-    small_guests(lab, "reboot", action, 0)
+    small_guests(lab, "reboot", action)
 
 
 def abandoned_writes(lab: Lab) -> None:
     def action() -> None:
-        lab.run("/lab/source/abandoned-writes rz1 scratch", lab.hosts.location("target_rz1"))
+        lab.run(f"/lab/source/abandoned-writes rz1 {GUEST}", lab.hosts.location("target_rz1"))
 
-    once("scratch", lambda: lab.hosts.run("twinsite volume add rz1/scratch --size 16M --yes"))
-    small_guests(lab, "suspended mirror", action, 0)
+    small_guests(lab, "suspended mirror", action)
 
 
 def cold_start(lab: Lab) -> None:
-    """A volume holds a member of a guest's RAID, and the hosts boot with an initramfs that has mdadm."""
+    """The stopped guest's volume holds a member of a RAID, and the hosts boot with an initramfs that has mdadm."""
     def action() -> None:
         for state in ("off", "on"):
             for node in lab.layout.nodes.values():
                 power.switch(node, state)
         lab.repair()
 
-    device = lab.output(f"jq -r .luns.rz1.volumes.scratch.device {TOPOLOGY}")
+    device = lab.output(f"jq -r .luns.rz1.volumes.{GUEST}.device {TOPOLOGY}")
     lab.run(f"{one_fault.RAID_MEMBER}; dd if=/root/member of={device} bs=1M oflag=direct", lab.hosts.location("target_rz1"))
     for node in lab.layout.nodes.values():
-        lab.run("lsinitramfs /initrd.img | grep -e sbin/mdadm -e twinsite && sync", node)
-    small_guests(lab, "cold start with a guest's RAID member", action, 1)
+        found = lab.run("lsinitramfs $(realpath /initrd.img) | grep -e sbin/mdadm -e twinsite && sync", node)
+        require("mdadm" in found and "twinsite" in found, f"the initramfs of {node.name} lacks mdadm or twinsite's rules")
+    small_guests(lab, "cold start with a guest's RAID member", action, SMALL_GUESTS)
     for node in lab.layout.nodes.values():
         require("md12" not in lab.run("modprobe md_mod && cat /proc/mdstat", node), f"{node.name} has assembled the guest's RAID")
 
 
-STEPS = (hosts, deploy, quick_start, storage_kinds, backup, abandoned_writes, reboot, cold_start)
+STEPS = (hosts, deploy, storage_kinds, quick_start, backup, abandoned_writes, reboot, cold_start)
