@@ -14,8 +14,9 @@ MIB = 512
 RECEIVE = f"""
 lvcreate --yes --quiet --thin --virtualsize {MIB}m --name plain vg0/twinsite
 dd if=/dev/zero of=/dev/vg0/plain bs=1M count={MIB} oflag=direct status=none
-systemd-run --quiet systemd-socket-activate --listen 9999 --accept --inetd \\
+systemd-run --quiet systemd-socket-activate --listen 0.0.0.0:9999 --accept --inetd \\
     dd of=/dev/vg0/plain bs=1M count={MIB} iflag=fullblock oflag=direct
+timeout 60 sh -c 'until ss -Hltn sport = 9999 | grep -q .; do sleep 0.2; done'
 """
 SEND = "exec 3<>/dev/tcp/{peer}/9999; dd if=/dev/vg0/rz2_large bs=1M count={mib} iflag=direct status=none >&3; cat <&3"
 RESYNC = "drbdsetup invalidate-remote {minor} && drbdsetup wait-sync {minor}"

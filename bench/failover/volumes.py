@@ -59,7 +59,7 @@ class Bench:
         topology = self.topology()
         volumes = topology["luns"][LUN]["volumes"]
         for number in range(len(volumes), count):
-            volumes[f"v{number}"] = {"number": number, "size_mib": 4, "device": f"/dev/drbd{number + 1}",
+            volumes[f"v{number}"] = {"number": number, "size_mib": 4, "device": f"/dev/drbd{number + 100}",
                                      "nodes": dict.fromkeys(SERVERS, f"/dev/vg0/{LUN}_v{number}")}
         if topology != self.topology():
             self.lab.script(f"cat >{cluster.TOPOLOGY} <<'END'\n{json.dumps(topology, indent=2)}\nEND\ntwinsite deploy --yes")
