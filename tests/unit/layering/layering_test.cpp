@@ -87,6 +87,7 @@ const std::map<std::string_view, Names> site_headers{
       "lease",
       "load",
       "lun_size",
+      "pool_layout",
       "manual_moves",
       "marks",
       "migration_hold",
