@@ -40,11 +40,12 @@ Milliseconds process_age() {
 
 } // namespace
 
-void exit_before_timeout(ExitCode code, Milliseconds timeout) {
+void exit_before_timeout(std::optional<ExitCode> code, Milliseconds timeout) {
     // Three quarters of the margin that Request::deadline leaves.
     const Milliseconds margin = std::min(timeout * 3 / 40, Milliseconds(3'750));
-    const std::int64_t ms = std::max(timeout - margin - process_age(), Milliseconds(1)).count();
-    fallback_code = static_cast<int>(code);
+    const std::int64_t ms =
+        code ? std::max(timeout - margin - process_age(), Milliseconds(1)).count() : 0;
+    fallback_code = code ? static_cast<int>(*code) : fallback_code;
     struct sigaction action {};
     action.sa_handler = &exit_with_fallback;
     ::sigaction(SIGALRM, &action, nullptr);

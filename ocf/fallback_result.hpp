@@ -6,10 +6,12 @@
 
 #include <twinsite/base/deadline.hpp>
 
+#include <optional>
+
 namespace twinsite::ocf {
 
 /// Ends this process with CODE shortly before it is TIMEOUT old. Its age includes the time before
-/// main(), which Pacemaker counts too.
-void exit_before_timeout(ExitCode code, Milliseconds timeout);
+/// main(), which Pacemaker counts too. Replaces the previous code; no value cancels it.
+void exit_before_timeout(std::optional<ExitCode> code, Milliseconds timeout);
 
 } // namespace twinsite::ocf

@@ -15,6 +15,7 @@
 #include <twinsite/process/command.hpp>
 
 #include <filesystem>
+#include <functional>
 #include <optional>
 #include <string>
 #include <vector>
@@ -46,6 +47,9 @@ struct Adapters {
     /// The agent's program. Without it, the agent does not follow or influence Pacemaker's plans.
     std::filesystem::path program{};
     bool arbitrated = false; ///< the isolation policy
+    /// What a recurring monitor reports if it runs out of time. No value lets it time out.
+    std::function<void(std::optional<ocf::ExitCode>)> fall_back_on =
+        [](std::optional<ocf::ExitCode>) {};
 };
 
 /// The adapters, what was asked for, and the notes that this host keeps of the resource.

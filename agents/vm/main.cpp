@@ -5,6 +5,7 @@
 #include "agents/vm/settings.hpp"
 #include "agents/vm/vm_agent.hpp"
 #include "agents/vm/watched_paths.hpp"
+#include "ocf/fallback_result.hpp"
 
 #include <twinsite/guard/permit.hpp>
 #include <twinsite/hypervisor/libvirt.hpp>
@@ -49,7 +50,10 @@ public:
                   .note_folder = vm::note_directory(request.environment),
                   .multipath = &multipath_,
                   .program = own_program(),
-                  .arbitrated = arbiter::is_in_charge()}) {}
+                  .arbitrated = arbiter::is_in_charge(),
+                  .fall_back_on = [timeout = request.timeout](std::optional<ocf::ExitCode> code) {
+                      ocf::exit_before_timeout(code, timeout);
+                  }}) {}
 
     vm::VmAgent& agent() { return agent_; }
 

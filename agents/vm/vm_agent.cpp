@@ -32,6 +32,10 @@ void forget_finished_migrations(const Context& context) {
     }
 }
 
+bool is_running(const Judgement& judgement) {
+    return judgement.verdict == Verdict::healthy || judgement.verdict == Verdict::degraded;
+}
+
 /// Its storage, its disks and the guest's own health.
 ocf::Outcome look_closer(const Context& context, const Definition& definition,
                          const Observation& seen) {
@@ -51,8 +55,7 @@ ocf::Outcome look_closer(const Context& context, const Definition& definition,
         judgement = resume_if_disks_answer(context, definition, judgement, deadline);
     }
     judgement = watch_storage(context, definition, seen, judgement, deadline);
-    const bool runs =
-        judgement.verdict == Verdict::healthy || judgement.verdict == Verdict::degraded;
+    const bool runs = is_running(judgement);
     if (const Status served = runs ? check_firmware_state(definition) : Status(); !served) {
         return ocf::Outcome::of(served.error());
     }
@@ -63,6 +66,9 @@ ocf::Outcome look_closer(const Context& context, const Definition& definition,
         // Also of a guest that is not well: its host may be the next to fail.
         ocf::Outcome disks = check_disks(context, definition, deadline);
         if (judgement.verdict == Verdict::healthy) {
+            if (context.request.check_level > 0 || !context.settings.monitor_scripts.empty()) {
+                context.fall_back_on(std::nullopt); // these checks may fail by not finishing
+            }
             ocf::Outcome health =
                 check_health(context, definition, context.request.check_level, deadline);
             return health.code == ocf::ExitCode::success ? disks : health;
@@ -97,6 +103,10 @@ ocf::Outcome VmAgent::monitor() {
     const Deadline settle = context_.request.deadline.within(
         context_.clock, context_.request.deadline.left(context_.clock) / 2);
     const Observation seen = observe_settled(context_, **identity, settle, false);
+    // A timeout would restart the guest, although only this host is slow.
+    if (!context_.request.probe && is_running(judge(seen))) {
+        context_.fall_back_on(outcome_of(judge(seen)).code);
+    }
     const Definition* file = definition ? &*definition : nullptr;
     const auto other = other_self(context_, **identity, file, seen, context_.request.deadline);
     if (other && *other) {
@@ -120,8 +130,12 @@ ocf::Outcome VmAgent::monitor() {
     // A probe only asks whether it runs. It resumes nothing either: that guest may be running
     // elsewhere by now, and its memory be older than its disks.
     const bool thorough = definition && !context_.request.probe;
-    return evidence.added_to(
-        thorough ? look_closer(context_, *definition, seen) : outcome_of(judge(seen)), file, seen);
+    const ocf::Outcome outcome =
+        thorough ? look_closer(context_, *definition, seen) : outcome_of(judge(seen));
+    if (thorough) {
+        context_.fall_back_on(outcome.code);
+    }
+    return evidence.added_to(outcome, file, seen);
 }
 
 ocf::Outcome VmAgent::validate_all() {

@@ -63,7 +63,8 @@ protected:
                        .domain_log_directory = scratch.path(),
                        .multipath = multipath_host,
                        .program = agent_program,
-                       .arbitrated = arbitrated});
+                       .arbitrated = arbitrated,
+                       .fall_back_on = [this](auto code) { fallbacks.push_back(code); }});
         ocf::Outcome outcome;
         for (const auto& [name, act] : action_table(agent)) {
             if (name == action && instead) {
@@ -97,6 +98,7 @@ protected:
     std::filesystem::path agent_program;
     bool arbitrated = false;
     std::function<void(const VmAgent&)> instead; ///< of the action
+    std::vector<std::optional<ocf::ExitCode>> fallbacks;
     Milliseconds took{};
     hypervisor::DomainIdentity rot{"rot", "11111111-2222-3333-4444-555555555555"};
 };

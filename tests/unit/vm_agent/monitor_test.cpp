@@ -232,6 +232,22 @@ TEST_F(Monitor, scripts_run_in_monitors_but_not_in_probes) {
     EXPECT_EQ(host.done.size(), 2U);
 }
 
+TEST_F(Monitor, that_runs_out_of_time_reports_what_it_has_found) {
+    using Codes = std::vector<std::optional<ExitCode>>;
+    const auto codes = [this] {
+        perform("monitor");
+        return std::exchange(fallbacks, {});
+    };
+    EXPECT_EQ(codes(), (Codes{ExitCode::success, ExitCode::success}));
+    set("monitor_scripts", "/a");
+    EXPECT_EQ(codes(), (Codes{ExitCode::success, std::nullopt, ExitCode::success}));
+    set("CRM_meta_interval", "0");
+    EXPECT_EQ(codes(), Codes());
+    set("CRM_meta_interval", "10000");
+    host.end_guest();
+    EXPECT_EQ(codes(), Codes{ExitCode::not_running});
+}
+
 class Migrate : public AgentFixture {
 protected:
     Migrate() {
