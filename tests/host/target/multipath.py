@@ -109,6 +109,23 @@ def check_repair_and_growth() -> None:
     assert int((map_directory() / "size").read_text()) == 14 << 11
 
 
+def check_path_events() -> None:
+    """They run no program, and change none of the map's links."""
+    def links() -> set[str]:
+        run("udevadm", "settle")
+        return {link.name for link in DEVICE.parent.iterdir() if link.resolve() == DEVICE.resolve()}
+
+    before, probe, called = links(), Path("/lib/udev/kpartx_id"), Path("/run/kpartx_id.called")
+    script = probe.read_text()
+    probe.write_text(script.replace("\n", f"\ntouch {called}\n", 1))
+    path = next(map_directory().glob("slaves/*")).name
+    for action in ("fail", "reinstate"):
+        run("multipathd", action, "path", path)
+        assert links() == before and len(before) == 4
+    probe.write_text(script)
+    assert not called.exists()
+
+
 def check_stop_during_standby() -> None:
     target("active", "stop")
     writer = queue_write()
@@ -180,6 +197,7 @@ try:
     prepare_host()
     check_start()
     check_repair_and_growth()
+    check_path_events()
     check_stop_during_standby()
     check_return_after_a_revocation()
     check_revocation_of_a_busy_guest()
