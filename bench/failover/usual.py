@@ -68,7 +68,10 @@ def configuration(cib_text):
 
 
 def with_stock_luns(cib_text: str, lun: str, servers: tuple[str, ...]) -> str:
-    """Only LUN keeps running. Fencing remains, and nothing is probed on the nodes that have no replica."""
+    """Only LUN keeps running. Fencing remains, and nothing is probed on the nodes that have no replica.
+
+    The logical units are not monitored: 40 of those monitors saturate a lab node, and slow each start to a minute.
+    """
     cib = tree.fromstring(cib_text)
     for group in cib.iter("group"):
         replace_lun(group)
@@ -77,6 +80,8 @@ def with_stock_luns(cib_text: str, lun: str, servers: tuple[str, ...]) -> str:
         for node in {each.get("uname") for each in cib.iterfind("configuration/nodes/node")} - set(servers):
             cib.findall("configuration/constraints")[0].append(tree.Element("rsc_location", {
                 "id": f"{group.get('id')}-{node}", "rsc": group.get("id", ""), "node": str(node), "score": "-INFINITY", "resource-discovery": "never"}))
+    for operations in cib.iterfind(".//primitive[@type='iSCSILogicalUnit']/operations"):
+        operations[:] = [each for each in operations if each.get("name") != "monitor"]
     for primitive in cib.iterfind(".//primitive[@type='mirror']"):
         become(primitive, "linbit:drbd", drbd_resource=parameters_of(primitive)["drbd_resource"])
     for reference in cib.findall("configuration/tags/tag"):

@@ -6,7 +6,8 @@ import re
 import statistics
 import subprocess
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager
 from typing import Any
 from xml.etree import ElementTree
 
@@ -45,11 +46,11 @@ Figures = dict[str, float]
 
 
 class Bench:
-    def __init__(self, stock_agents: bool) -> None:
+    def __init__(self) -> None:
         hosts = Hosts(current(), Page(""))
         hosts.admin = hosts.layout.node("rz2-b")
         self.lab = Lab(hosts, None)  # type: ignore[arg-type]
-        self.stock_agents = stock_agents
+        self.stock_agents = False
 
     def topology(self) -> Any:
         return json.loads(self.lab.output(f"cat {cluster.TOPOLOGY}"))
@@ -69,18 +70,35 @@ class Bench:
         self.lab.script(f"twinsite vm add {name} --config /lab/state/vm.xml --lun {LUN}/{name} --disk-size 4M --no-start --yes")
         return time.monotonic() - began
 
-    def use_stock_agents(self) -> None:
-        lab = self.lab
-        lab.script("crm_attribute --name stop-all-resources --update true && crm_resource --wait")
-        for name in SERVERS:
-            for file in (f"/etc/drbd.d/{lun}.res" for lun in self.topology()["luns"]):
-                text = re.sub(r"    handlers \{.*?\}", usual.HANDLERS, lab.output(f"cat {file}", lab.node(name)), flags=re.S)
-                lab.script(f"cat >{file} <<'END'\n{text}\nEND", lab.node(name))
-            lab.script("mkdir -p /etc/target; rm -f /run/udev/rules.d/65-drbd.rules", lab.node(name))
-        cib = usual.with_stock_luns(lab.output("cibadmin --query"), LUN, SERVERS)
-        lab.script(f"cibadmin --replace --scope configuration --xml-pipe <<'END'\n{cib}\nEND\n"
-                   "crm_resource --refresh\ncrm_attribute --name stop-all-resources --delete")
+    def reconfigure(self, cib: Callable[[], str], on_servers: str) -> None:
+        """While all resources are stopped."""
+        self.lab.script("crm_attribute --name stop-all-resources --update true")
         self.settle()
+        for name in SERVERS:
+            self.lab.script(on_servers, self.lab.node(name))
+        self.lab.script(f"cibadmin --replace --scope configuration --xml-pipe <<'END'\n{cib()}\nEND\n"
+                        "crm_resource --refresh\ncrm_attribute --name stop-all-resources --delete")
+        self.settle()
+
+    @contextmanager
+    def with_stock_agents(self, restore: bool) -> Iterator[None]:
+        saved = ElementTree.Element("cib")
+
+        def stock() -> str:
+            cib = self.lab.output("cibadmin --query")
+            saved.extend(ElementTree.fromstring(cib).findall("configuration"))
+            return usual.with_stock_luns(cib, LUN, SERVERS)
+
+        script = "cp -aT /etc/drbd.d /root/drbd.d; mkdir -p /etc/target; rm -f /run/udev/rules.d/65-drbd.rules\n"
+        for file in (f"/etc/drbd.d/{lun}.res" for lun in self.topology()["luns"]):
+            text = re.sub(r"    handlers \{.*?\}", usual.HANDLERS, self.lab.output(f"cat {file}", self.server()), flags=re.S)
+            script += f"cat >{file} <<'END'\n{text}\nEND\n"
+        self.reconfigure(stock, script)
+        self.stock_agents = True
+        yield
+        if restore:
+            self.reconfigure(lambda: ElementTree.tostring(saved[0], "unicode"), "cp -aT /root/drbd.d /etc/drbd.d")
+            self.stock_agents = False
 
     def start_writers(self) -> Writers:
         lun = self.topology()["luns"][LUN]
@@ -111,7 +129,7 @@ class Bench:
         before, logs = writers.counts(), {name: len(self.log(name)) for name in SERVERS}
         strike(old, new)
         time.sleep(12)  # polling would compete with the failover
-        wait_for("the LUN to move", lambda: self.server().name == new, 1100, 4)
+        wait_for("the LUN to move", lambda: self.server().name == new, 2400, 4)
         writers.await_writes(writers.counts())
         figures = {"pause": max(each for durations in writers.since(before) for each in durations)}
         for name in SERVERS if strike == self.move else (new,):
@@ -137,18 +155,14 @@ class Bench:
         ticks, kib = map(int, self.lab.script(USAGE, self.server()).split())
         return {"idle % of a core": (ticks - int(first[0])) / IDLE_WINDOW, "idle MiB": kib / 1024}
 
-    def measure(self, count: int, rounds: int) -> Figures:
-        figures = {"vm add": self.grow(count)}
-        if self.stock_agents:
-            self.use_stock_agents()
-        else:
-            figures |= self.idle_cost()
+    def measure(self, rounds: int, with_failure: bool) -> Figures:
+        figures: Figures = {}
         writers = self.start_writers()
         events: dict[str, Callable[[Node, str], None]] = {"LUN move": self.move}
-        if not self.stock_agents:
+        if with_failure:
             events["host failure"] = self.fail
         for event, strike in events.items():
-            samples = [self.pause(writers, strike) for _ in range(1 if self.stock_agents else rounds)]
+            samples = [self.pause(writers, strike) for _ in range(rounds)]
             for key in dict.fromkeys(key for sample in samples for key in sample):
                 figures[event if key == "pause" else f"{event}: {key}"] = statistics.median(each.get(key, 0) for each in samples)
             if strike == self.move and not self.stock_agents:
@@ -176,24 +190,28 @@ def show(results: dict[str, Figures]) -> None:
     for row in sorted({row for figures in results.values() for row in figures}):
         print(f"{row:<36}" + "".join(f"{figures[row]:>14.2f}" if row in figures else " " * 14 for figures in results.values()))
     for row, column, reference, aim in AIMS:
-        if column in results and reference in results:
+        if row in results.get(column, {}) and row in results.get(reference, {}):
             print(f"{row}, {column} to {reference}: {results[column][row] / results[reference][row]:.3f} (aim {aim})")
 
 
 def run(arguments: argparse.Namespace) -> None:
-    """twinsite's LUN grows from one size to the next. The stock agents get a new lab for each."""
+    """One LUN grows from one size to the next. At each size up to 40, the stock agents move it once."""
     counts = sorted(arguments.volumes)
-    agents = arguments.agents or ["twinsite", "usual"]
-    labs = [("twinsite", counts)] * ("twinsite" in agents) + [("usual", [n]) for n in counts if n <= 40 and "usual" in agents]
+    with_failure = "storage host" in (arguments.event or ["storage host"])
+    with_stock = "usual" in (arguments.agents or ["usual"])
     results: dict[str, Figures] = {}
     try:
-        for name, sizes in labs:
-            deploy(arguments)
-            bench = Bench(stock_agents=name == "usual")
-            for count in sizes:
-                results[f"{name} {count}"] = bench.measure(count, arguments.rounds or 3)
-            if name == "twinsite":
-                results[f"{name} {sizes[-1]}"] |= resync.measure(bench.lab, bench.start_writers, bench.server)
-            cli.down(quiet=True)
+        deploy(arguments)
+        bench = Bench()
+        for count in counts:
+            figures = results[f"twinsite {count}"] = {"vm add": bench.grow(count), **bench.idle_cost()}
+            figures |= bench.measure(arguments.rounds or 3, with_failure)
+            is_last = count == counts[-1]
+            if is_last and not arguments.event:
+                figures |= resync.measure(bench.lab, bench.start_writers, bench.server)
+            if with_stock and count <= 40:
+                with bench.with_stock_agents(restore=not is_last):
+                    results[f"usual {count}"] = bench.measure(1, with_failure=False)
     finally:
         show(results)
+        cli.down(quiet=True)
