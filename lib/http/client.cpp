@@ -127,6 +127,8 @@ private:
         set(CURLOPT_FOLLOWLOCATION, 0L);
         set(CURLOPT_PROXY, ""); // never through a proxy of the environment
         set(CURLOPT_NOSIGNAL, 1L);
+        // HTTP/2 keeps its connection after a timeout, and TCP's backoff then outlasts the outage.
+        set(CURLOPT_HTTP_VERSION, static_cast<long>(CURL_HTTP_VERSION_1_1));
         details_.front() = '\0';
         set(CURLOPT_ERRORBUFFER, details_.data());
         set(CURLOPT_TIMEOUT_MS, static_cast<long>(timeout.count()));

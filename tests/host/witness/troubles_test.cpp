@@ -13,6 +13,7 @@
 #include <gtest/gtest.h>
 #include <netinet/in.h>
 #include <sys/socket.h>
+#include <unistd.h>
 
 #include <memory>
 
@@ -221,6 +222,33 @@ TEST_F(WitnessWithTls, only_hosts_with_its_authority_s_certificate_are_let_in) {
     Access lost = right;
     lost.key_file = in("nowhere.key");
     EXPECT_THAT(refusal(lost), HasSubstr("nowhere.key"));
+}
+
+/// After an outage, TCP's backoff would keep that connection silent for as long again.
+TEST_F(WitnessWithTls, a_connection_that_has_timed_out_is_closed) {
+    authority("ours");
+    certificate("etcd", "ours");
+    const EtcdServer server(scratch.path(), {.scheme = "https",
+                                             .more = {"--cert-file=" + in("etcd.pem"),
+                                                      "--key-file=" + in("etcd.key")}});
+    const auto witness =
+        opened({.urls = {server.url()}, .cluster = "test", .ca_file = in("ours.pem")});
+    ASSERT_TRUE(comes(*witness, server));
+    SKIP_WITHOUT(server)
+    process::SystemCommandRunner runner;
+    const auto run = [&](std::vector<std::string> argv) {
+        return runner.run_ok({std::move(argv), {}, {}}, within(10'000)).value();
+    };
+    const auto is_connected = [&] {
+        return run({"ss", "-Htnp", fmt::format("dport = :{}", server.options().port)})
+                   .find(fmt::format("pid={},", ::getpid())) != std::string::npos;
+    };
+    ASSERT_TRUE(is_connected());
+    run({"pkill", "-STOP", "-f", in("etcd.key")});
+    EXPECT_FALSE(witness->commit({}, within(500)));
+    EXPECT_FALSE(is_connected());
+    run({"pkill", "-CONT", "-f", in("etcd.key")});
+    EXPECT_TRUE(witness->commit({}, within(5'000)));
 }
 
 TEST_F(WitnessTroubles, unrelated_clusters_are_refused) {
