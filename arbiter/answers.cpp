@@ -238,6 +238,7 @@ std::string Arbiter::state_text() const {
             {"member", members_.contains(host)},
             {"present", seen_.present.contains(host)},
             {"lead", seen_.lead(plan_.hosts, plan_.hosts.site_of(host)).hosts.contains(host)},
+            {"armed", seen_.is_armed(host)},
             {"dead", seen_.is_dead(host)}};
         if (silence.no_life) {
             hosts[host]["silent_ms"] = silence.no_life->count();
@@ -278,6 +279,12 @@ Reply Arbiter::answer(const std::vector<std::string>& words) {
             trust_.note_whole(name);
         }
         return about_solo(question, name, 0);
+    }
+    if (question == question::unarmed) {
+        return about_unarmed_members();
+    }
+    if (question == question::withdraw) {
+        return about_withdrawal();
     }
     if (question == question::luns) {
         const auto vm = plan_.vms.find(name);

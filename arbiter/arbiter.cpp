@@ -32,18 +32,18 @@ std::string_view word(Vote vote) {
 Arbiter::Arbiter(Plan plan, std::string boot, std::filesystem::path record, Adapters adapters)
     : plan_(std::move(plan))
     , boot_(std::move(boot))
-    , adapters_(adapters)
-    , continuity_(record.string() + "-counter", plan_.own, plan_.witness.urls)
-    , trust_(std::move(record), adapters_.clock)
+    , adapters_(std::move(adapters))
+    , continuity_(record.string() + "-counter", plan_.own, plan_.witness.urls, adapters_.writer)
+    , trust_(std::move(record), adapters_.clock, adapters_.writer)
     , ring_since_(adapters_.clock.now()) {}
 
 void Arbiter::adopt(const Plan& plan) {
     plan_.luns = plan.luns;
     plan_.vms = plan.vms;
     plan_.stopped = plan.stopped;
-    if (plan.hosts.by_site != plan_.hosts.by_site || plan.witness.urls != plan_.witness.urls ||
-        plan.lease != plan_.lease) {
-        log::warning("the hosts or the witness changed in the topology: restart twinsite-arbiter "
+    witness_replaced_ = plan.witness.urls != plan_.witness.urls;
+    if (plan.hosts.by_site != plan_.hosts.by_site || plan.lease != plan_.lease) {
+        log::warning("the hosts or the lease changed in the topology: restart twinsite-arbiter "
                      "on one host at a time while the inter-site link is up");
     }
 }
@@ -127,8 +127,18 @@ Silence Arbiter::silence_of(const std::string& host) const {
 }
 
 /// Counted from the moment it was asked for, and a tenth less: no clock runs that wrong.
+LeaseNote Arbiter::lease_note() const {
+    return {asked_ ? *asked_ + plan_.lease * 9 / 10 : TimePoint(),
+            plan_.notice + Milliseconds(site::arbiter_sync_timeout_ms)};
+}
+
 bool Arbiter::has_lease() const {
-    return asked_ && adapters_.clock.now() - *asked_ < plan_.lease * 9 / 10;
+    return asked_ && adapters_.clock.now() < lease_note().until;
+}
+
+bool Arbiter::should_restart() const {
+    return witness_replaced_ && members_.size() >= plan_.hosts.quorum() &&
+           standing().ring_age >= stable_after;
 }
 
 Asker Arbiter::asker() const {

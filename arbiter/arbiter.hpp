@@ -7,6 +7,7 @@
 #include "arbiter/trust.hpp"
 
 #include <twinsite/arbiter/client.hpp>
+#include <twinsite/arbiter/self_fencing.hpp>
 #include <twinsite/arbiter/solo.hpp>
 #include <twinsite/quorum/device.hpp>
 #include <twinsite/witness/witness.hpp>
@@ -28,13 +29,16 @@ public:
         witness::Witness& witness;
         Clock& clock;
         std::function<Activity()> activity{}; ///< of this host; unknown without it
+        /// See arbiter::is_armed(); false without it.
+        std::function<bool(bool idle)> is_armed{};
+        Executor writer = run_at_once;
     };
 
     /// BOOT tells this start of the host from all others. RECORD outlasts it.
     Arbiter(Plan plan, std::string boot, std::filesystem::path record, Adapters adapters);
 
     /// The topology has changed: its LUNs and VMs count at once, its hosts and its witness only for
-    /// the next arbiter.
+    /// the next arbiter; see should_restart().
     void adopt(const Plan& plan);
     /// Error unreachable: Corosync has gone.
     Status look();
@@ -50,6 +54,10 @@ public:
     [[nodiscard]] bool withholds_vote() const;
     /// Other hosts take this one for dead, or want it dead: it has to end itself at once.
     [[nodiscard]] bool is_condemned() const { return condemned_; }
+
+    /// The topology names another witness, and this host needs no vote while it changes over.
+    [[nodiscard]] bool should_restart() const;
+    [[nodiscard]] LeaseNote lease_note() const;
 
     /// Pacemaker has stopped cleanly. If nothing is active here, the other hosts need not wait to
     /// count this one as down. No turn() may follow.
@@ -96,6 +104,9 @@ private:
     Result<witness::Answer> validate(witness::Answer answer, const Deadline& deadline);
     void discount_outdated_records();
     void record_absent_hosts();
+    void update_promise();
+    Reply about_withdrawal();
+    [[nodiscard]] Reply about_unarmed_members() const;
     void update_records();
     [[nodiscard]] Activity local_activity() const;
 
@@ -139,6 +150,8 @@ private:
     std::string witness_error_{"the witness has not been contacted yet"};
     std::map<std::string, std::pair<TimePoint, std::string>> silent_since_; ///< and which start
     bool condemned_ = false;
+    bool withdrawn_ = false; ///< confirmed by the witness, and no promise has been sent since
+    bool witness_replaced_ = false;
     // What follows
     Decision decision_;
     std::string reason_;

@@ -26,6 +26,9 @@ std::string decisions_in(const WitnessState& seen) {
     for (const auto& [host, boot] : seen.dead) {
         text.append(" ").append(host);
     }
+    for (const auto& [host, promise] : seen.armed) {
+        text.append(seen.is_armed(host) ? "" : " " + promise);
+    }
     return text;
 }
 
@@ -33,10 +36,11 @@ std::string decisions_in(const WitnessState& seen) {
 
 // The record has a line with the counter and the URLs, then a line with the witness's memory.
 Continuity::Continuity(std::filesystem::path record, std::string host,
-                       const std::vector<std::string>& urls)
+                       const std::vector<std::string>& urls, Executor writer)
     : record_(std::move(record))
     , host_(std::move(host))
-    , urls_(urls.begin(), urls.end()) {
+    , urls_(urls.begin(), urls.end())
+    , writer_(std::move(writer)) {
     const std::string text = read_file(record_).value_or("");
     const auto body = skip_version_line(text, record_.string());
     if (!body && is_newer_format(body.error())) {
@@ -91,12 +95,13 @@ void Continuity::store(const WitnessState& seen) {
     counter_ = counter_in(seen);
     memory_ = seen.memory;
     decisions_ = decisions_in(seen);
-    // Not synced: a busy disk must not delay the vote, and every host has such a record.
-    const auto stored =
-        write_note(record_, fmt::format("{} {}\n{}\n", counter_, fmt::join(urls_, " "), memory_));
-    if (!stored) {
-        log::warning("{}", stored.error().message);
-    }
+    // Not synced: every host has such a record.
+    writer_([file = record_,
+             text = fmt::format("{} {}\n{}\n", counter_, fmt::join(urls_, " "), memory_)] {
+        if (const auto stored = write_note(file, text); !stored) {
+            log::warning("{}", stored.error().message);
+        }
+    });
 }
 
 } // namespace twinsite::arbiter

@@ -3,6 +3,8 @@
 // was restored from a snapshot has a lower one.
 #pragma once
 
+#include "arbiter/executor.hpp"
+
 #include <twinsite/arbiter/transaction.hpp>
 #include <twinsite/base/result.hpp>
 
@@ -17,8 +19,8 @@ namespace twinsite::arbiter {
 class Continuity {
 public:
     /// RECORD survives a reboot. URLS are those of the witness.
-    Continuity(std::filesystem::path record, std::string host,
-               const std::vector<std::string>& urls);
+    Continuity(std::filesystem::path record, std::string host, const std::vector<std::string>& urls,
+               Executor writer = run_at_once);
 
     [[nodiscard]] bool is_rolled_back(const WitnessState& seen) const;
     /// Fails while other HOSTS may still be using a previous witness, or the record is of a newer
@@ -35,6 +37,7 @@ private:
     std::filesystem::path record_;
     std::string host_;
     Names urls_;
+    Executor writer_;
     Status readable_{};
     bool moving_ = false;
     std::int64_t counter_ = 0;

@@ -2,6 +2,8 @@
 #include "arbiter/arbiter.hpp"
 #include "arbiter/last_vote.hpp"
 #include "arbiter/server.hpp"
+#include "arbiter/watchdog/host.hpp"
+#include "arbiter/worker.hpp"
 
 #include <twinsite/arbiter/local_activity.hpp>
 #include <twinsite/arbiter/self_fencing.hpp>
@@ -12,9 +14,7 @@
 #include <twinsite/process/service.hpp>
 
 #include <fmt/format.h>
-#include <linux/reboot.h>
 #include <poll.h>
-#include <sys/reboot.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -43,8 +43,9 @@ std::string host_name() {
 
 /// No shutdown and no sync: the others count on the end of everything that runs here.
 [[noreturn]] void end_host() {
+    reset_host_after(Milliseconds(100));
     log::error("self-fencing: other hosts are taking over the resources of this host");
-    ::reboot(RB_AUTOBOOT);
+    SystemClock().pause(second);
     std::abort(); // not permitted: its watchdog is left
 }
 
@@ -104,6 +105,13 @@ bool pacemaker_has_stopped(const Clock& clock) {
     return watchdog && watchdog->is_current(clock.now()) && !watchdog->last_quorum;
 }
 
+bool is_host_armed(bool idle) {
+    const auto watchdog = read_watchdog_state();
+    std::error_code error;
+    const bool releasing = std::filesystem::exists(releasing_file, error) || error;
+    return watchdog && is_armed(*watchdog, SystemClock().now(), idle, releasing);
+}
+
 Status serve(const Plan& plan, const std::string& file, quorum::Device& device,
              const LastVote& last_vote) {
     PlanFile plan_file(file);
@@ -112,8 +120,10 @@ Status serve(const Plan& plan, const std::string& file, quorum::Device& device,
     const auto witness = TRY(witness::open(plan.witness, clock));
     const Server server = TRY(Server::listen(socket_file));
     TRY(make_state_folder("/var/lib/twinsite"));
+    const Worker writer;
     Arbiter arbiter(plan, boot, "/var/lib/twinsite/witness",
-                    {device, *witness, clock, [] { return LocalActivity().read(); }});
+                    {device, *witness, clock, [] { return LocalActivity().read(); }, is_host_armed,
+                     [&writer](Task task) { writer.post(std::move(task)); }});
     TRY(arbiter.look());
     bool attached = false;
     const Deadline settled_by = Deadline::after(clock, longest_start);
@@ -133,12 +143,18 @@ Status serve(const Plan& plan, const std::string& file, quorum::Device& device,
         if (clock.now() >= next_turn) {
             plan_file.look(arbiter);
             arbiter.turn();
+            // Without the note, twinsite-watchdog relies on Corosync's messages alone.
+            static_cast<void>(write_note(lease_file, text_of(arbiter.lease_note())));
             next_turn = clock.now() + (arbiter.is_deciding() ? soon : second);
         }
         server.serve(
             [&](const std::vector<std::string>& words) { return text_of(arbiter.answer(words)); });
         if (arbiter.is_condemned()) {
             end_host();
+        }
+        if (arbiter.should_restart()) {
+            log::notice("restarting to use the new witness");
+            return {};
         }
         if (attached) {
             const bool repeated = !arbiter.withholds_vote();
@@ -184,6 +200,8 @@ int run(const std::string& file) {
     if (!plan) {
         return failure(plan.error(), 78); // EX_CONFIG: starting it again does not help
     }
+    become_real_time(); // a lone host self-fences if its vote is late
+    const BackgroundLog background_log;
     const Status served = device ? serve(*plan, file, **device, last_vote) : fail(device.error());
     return served ? EXIT_SUCCESS : failure(served.error());
 }

@@ -2,6 +2,7 @@
 #include "arbiter/arbiter.hpp"
 
 #include <twinsite/arbiter/activity.hpp>
+#include <twinsite/arbiter/local_activity.hpp>
 #include <twinsite/log/log.hpp>
 
 #include <fmt/format.h>
@@ -68,12 +69,48 @@ void Arbiter::record_absent_hosts() {
     }
 }
 
+/// Other hosts presume this one dead only while it promises to self-fence.
+void Arbiter::update_promise() {
+    if (!seen_.present.contains(plan_.own)) {
+        return; // it is on record as fenced
+    }
+    if (!adapters_.is_armed || !adapters_.is_armed(is_idle(local_activity()))) {
+        if (!withdrawn_ && commit(withdraw_armed(plan_.own, new_mark()))) {
+            withdrawn_ = true;
+            log::warning("this host is not armed: other hosts will not presume it dead");
+        }
+    } else if (!seen_.is_armed(plan_.own)) {
+        withdrawn_ = false;
+        if (commit(publish_armed(seen_, plan_.own, boot_))) {
+            log::notice("this host is armed");
+        }
+    }
+}
+
+Reply Arbiter::about_withdrawal() {
+    turn();
+    return withdrawn_ || is_idle(local_activity())
+               ? Reply{Proof::given, 0, "no host relies on the self-fencing of this one"}
+               : Reply{Proof::not_yet, 0,
+                       witness_error_.empty() ? "the witness has not confirmed it yet"
+                                              : witness_error_};
+}
+
+Reply Arbiter::about_unarmed_members() const {
+    Names hosts = has_lease() ? both(members_, plan_.hosts.all()) : Names();
+    std::erase_if(hosts, [&](const std::string& host) { return seen_.is_armed(host); });
+    return {Proof::given, 0, fmt::format("{}", fmt::join(hosts, " "))};
+}
+
 void Arbiter::update_records() {
     // A slow or full witness must not keep the arbiter from voting.
     const auto budget = Deadline::after(adapters_.clock, Milliseconds(1'000));
     const auto has_time = [&] {
         return !budget.passed(adapters_.clock) && adapters_.clock.now() >= retry_updates_at_;
     };
+    if (has_time()) {
+        update_promise();
+    }
     if (has_time() && !rejoined_.empty()) {
         commit(revoke_deaths(rejoined_));
     }
@@ -100,9 +137,7 @@ Activity Arbiter::local_activity() const {
 }
 
 void Arbiter::depart() {
-    const Activity activity = local_activity();
-    if (activity.known && activity.vms.empty() && activity.luns.empty() &&
-        commit(record_departure(plan_.own, boot_))) {
+    if (is_idle(local_activity()) && commit(record_departure(plan_.own, boot_))) {
         log::notice("recorded the clean shutdown of this host at the witness");
     }
 }

@@ -29,9 +29,10 @@ Result<std::string> read_trust_record(const std::filesystem::path& file) {
 } // namespace
 
 // The record: a line of LUNs, then the memory, which is anybody's text.
-Trust::Trust(std::filesystem::path record, const Clock& clock)
+Trust::Trust(std::filesystem::path record, const Clock& clock, Executor writer)
     : record_(std::move(record))
     , clock_(clock)
+    , writer_(std::move(writer))
     , heard_since_(clock.now()) {
     const auto stored = read_trust_record(record_);
     if (!stored) {
@@ -70,12 +71,13 @@ void Trust::note_whole(const std::string& lun) {
     }
     luns_.insert(lun);
     log::notice("the witness is up to date for {}", lun);
-    const auto stored = read_trust_record(record_).and_then([&](const std::string& /*earlier*/) {
-        return replace_file(record_, fmt::format("{}\n{}", fmt::join(luns_, " "), memory_), 0600);
+    writer_([file = record_, text = fmt::format("{}\n{}", fmt::join(luns_, " "), memory_)] {
+        const auto stored = read_trust_record(file).and_then(
+            [&](const std::string& /*earlier*/) { return replace_file(file, text, 0600); });
+        if (!stored) {
+            log::warning("{}", stored.error().message);
+        }
     });
-    if (!stored) {
-        log::warning("{}", stored.error().message);
-    }
 }
 
 } // namespace twinsite::arbiter

@@ -2,6 +2,8 @@
 // proves something again once this host has seen both copies the same (may_trust_anew).
 #pragma once
 
+#include "arbiter/executor.hpp"
+
 #include <twinsite/arbiter/witness_state.hpp>
 #include <twinsite/base/deadline.hpp>
 
@@ -13,7 +15,7 @@ namespace twinsite::arbiter {
 class Trust {
 public:
     /// RECORD outlasts a reboot. What cannot be read there is not trusted.
-    Trust(std::filesystem::path record, const Clock& clock);
+    Trust(std::filesystem::path record, const Clock& clock, Executor writer = run_at_once);
 
     /// The witness has this memory (WitnessState::memory).
     void hear(const std::string& memory);
@@ -26,6 +28,7 @@ public:
 private:
     std::filesystem::path record_;
     const Clock& clock_;
+    Executor writer_;
     std::string memory_;
     TimePoint heard_since_;
     Names luns_;

@@ -33,7 +33,7 @@ void reset_host(int /*signal*/) {
 
 } // namespace
 
-Result<WatchdogDevice> WatchdogDevice::arm(const std::string& path, int timeout_s) {
+Result<WatchdogDevice> WatchdogDevice::open(const std::string& path) {
     FileDescriptor file(::open(path.c_str(), O_WRONLY | O_CLOEXEC | O_NONBLOCK | O_NOCTTY));
     if (!file.valid()) {
         return fail(error_from_errno(errno, path));
@@ -42,15 +42,62 @@ Result<WatchdogDevice> WatchdogDevice::arm(const std::string& path, int timeout_
     if (::ioctl(file.get(), WDIOC_GETSUPPORT, &info) != 0) {
         return fail(ErrorKind::invalid_config, path + " is not a watchdog device");
     }
+    return WatchdogDevice(std::move(file));
+}
+
+/// hpwdt would panic the host 9 s before the timeout. A driver without the requests has none.
+Status WatchdogDevice::clear_pretimeout(const std::string& path) const {
+    const auto pretimeout = [this] {
+        int seconds = 0;
+        return ::ioctl(device_.get(), WDIOC_GETPRETIMEOUT, &seconds) == 0 ? seconds : 0;
+    };
+    if (int none = 0; pretimeout() != 0) {
+        ::ioctl(device_.get(), WDIOC_SETPRETIMEOUT, &none);
+    }
+    return pretimeout() == 0 ? Status()
+                             : fail(ErrorKind::invalid_config,
+                                    fmt::format("{} keeps a pretimeout, which can halt a healthy "
+                                                "host: load its driver with pretimeout=0",
+                                                path));
+}
+
+Status WatchdogDevice::check_action(const std::string& path) const {
+    constexpr std::string_view ipmi{"IPMI\0", 5};
+    watchdog_info info{};
+    const bool is_ipmi = ::ioctl(device_.get(), WDIOC_GETSUPPORT, &info) == 0 &&
+                         std::equal(ipmi.begin(), ipmi.end(), std::begin(info.identity));
+    return is_ipmi && trim(read_file("/sys/module/ipmi_watchdog/parameters/action").value_or("")) ==
+                          "none"
+               ? fail(ErrorKind::invalid_config,
+                      path + " never resets the host: load ipmi_watchdog with action=reset")
+               : Status();
+}
+
+Result<WatchdogDevice> WatchdogDevice::arm(const std::string& path, int timeout_s) {
+    WatchdogDevice device = TRY(open(path));
+    Status usable =
+        device.clear_pretimeout(path).and_then([&] { return device.check_action(path); });
     int accepted = timeout_s;
-    const bool set = ::ioctl(file.get(), WDIOC_SETTIMEOUT, &accepted) == 0;
-    WatchdogDevice device(std::move(file));
-    if (!set || accepted != timeout_s) {
+    if (usable && (::ioctl(device.device_.get(), WDIOC_SETTIMEOUT, &accepted) != 0 ||
+                   accepted != timeout_s)) {
+        usable = fail(ErrorKind::invalid_config,
+                      fmt::format("{} does not support a timeout of {} s", path, timeout_s));
+    }
+    if (!usable) {
         TRY(device.disarm());
-        return fail(ErrorKind::invalid_config,
-                    fmt::format("{} does not support a timeout of {} s", path, timeout_s));
+        return fail(usable.error());
     }
     return device;
+}
+
+Status WatchdogDevice::prepare(const std::string& path) {
+    const auto device = open(path);
+    if (!device) {
+        return {};
+    }
+    Status cleared = device->clear_pretimeout(path);
+    static_cast<void>(device->disarm());
+    return cleared;
 }
 
 Status WatchdogDevice::feed() const {

@@ -1,4 +1,4 @@
-// The kernel interfaces that twinsite-watchdog uses.
+// The kernel interfaces that self-fencing uses.
 #pragma once
 
 #include <twinsite/base/deadline.hpp>
@@ -15,14 +15,20 @@ namespace twinsite::arbiter {
 /// Stays armed when it is destroyed, unless disarm() was called.
 class WatchdogDevice {
 public:
-    /// Fails unless the device accepts exactly TIMEOUT_S.
+    /// Fails unless the device accepts exactly TIMEOUT_S, and no pretimeout.
     static Result<WatchdogDevice> arm(const std::string& path, int timeout_s);
+    /// For another daemon that opens PATH next. Fails only if the device keeps its pretimeout.
+    static Status prepare(const std::string& path);
     [[nodiscard]] Status feed() const;
     [[nodiscard]] Status disarm() const;
 
 private:
     explicit WatchdogDevice(FileDescriptor device)
         : device_(std::move(device)) {}
+
+    static Result<WatchdogDevice> open(const std::string& path);
+    [[nodiscard]] Status clear_pretimeout(const std::string& path) const;
+    [[nodiscard]] Status check_action(const std::string& path) const;
 
     FileDescriptor device_;
 };

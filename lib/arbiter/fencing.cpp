@@ -103,6 +103,11 @@ Verdict is_dead_by_time(const Hosts& hosts, const Standing& here, const WitnessS
                                             "witness",
                                             target, unknown.size())};
     }
+    if (!seen.is_armed(target)) {
+        return {Proof::refused, fmt::format("{} has not reported an armed watchdog, so it may "
+                                            "still be running",
+                                            target)};
+    }
     if (silence.gone < bounds.gone || *silence.no_life < bounds.no_life) {
         return {Proof::not_yet, fmt::format("{} may not have self-fenced yet", target)};
     }

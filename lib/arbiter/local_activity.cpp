@@ -99,7 +99,7 @@ Status LocalActivity::claim_vm(std::string_view resource, Clock& clock,
     return reply->proof == Proof::refused ? Status() : fail(ErrorKind::conflict, reply->reason);
 }
 
-Activity LocalActivity::read(const std::filesystem::path& pid_files) const {
+Activity LocalActivity::read_marks() const {
     Activity activity;
     const auto add_mark = [&](const std::filesystem::path& file) {
         const std::string name = file.filename();
@@ -109,6 +109,12 @@ Activity LocalActivity::read(const std::filesystem::path& pid_files) const {
             activity.luns.insert(name.substr(lun_mark_prefix.size()));
         }
     };
+    activity.known = visit_files(directory(), add_mark);
+    return activity;
+}
+
+Activity LocalActivity::read(const std::filesystem::path& pid_files) const {
+    Activity activity = read_marks();
     const auto add_domain = [&](const std::filesystem::path& file) {
         // driver.pid belongs to libvirt itself.
         if (file.extension() == ".pid" && file.stem() != "driver" && names_a_process(file)) {
@@ -120,7 +126,7 @@ Activity LocalActivity::read(const std::filesystem::path& pid_files) const {
             activity.vms.insert(file.stem().string());
         }
     };
-    activity.known = visit_files(directory(), add_mark) && visit_files(pid_files, add_domain) &&
+    activity.known = activity.known && visit_files(pid_files, add_domain) &&
                      visit_files(pid_files.parent_path() / "libxl", add_xen_domain);
     return activity;
 }

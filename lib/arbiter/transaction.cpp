@@ -36,10 +36,6 @@ Condition unchanged(std::string_view kind,
                                : absent(key(kind, host));
 }
 
-/// With this prefix on both keys, every release reads a host as dead, but the record matches no
-/// real boot (must_end).
-constexpr std::string_view absent_prefix = "absent:";
-
 std::string last_boot(const WitnessState& seen, const std::string& host) {
     const std::string boot = value_in(seen.boots, host);
     return boot.starts_with(absent_prefix) ? boot.substr(absent_prefix.size()) : boot;
@@ -132,6 +128,17 @@ Transaction return_to_life(const WitnessState& seen, const std::string& host,
     return transaction;
 }
 
+Transaction publish_armed(const WitnessState& seen, const std::string& host,
+                          const std::string& boot) {
+    return {{unchanged("armed", seen.armed, host), stands(key("memory", "mark"), seen.memory)},
+            {{key("armed", host), boot}}};
+}
+
+Transaction withdraw_armed(const std::string& host, const std::string& mark) {
+    return {{absent(key("condemned", host)), absent(key("dead", host))},
+            {{key("armed", host), "withdrawn:" + mark}}};
+}
+
 Transaction begin_memory(const std::string& mark) {
     return {{absent(key("memory", "mark"))}, {{key("memory", "mark"), mark}}};
 }
@@ -175,6 +182,7 @@ Transaction record_death(const WitnessState& seen, const std::string& target, bo
     Transaction transaction{{stands(key("boot", target), boot)}, {{key("dead", target), boot}}};
     if (by_time) {
         transaction.when.push_back(absent(key("present", target)));
+        transaction.when.push_back(unchanged("armed", seen.armed, target));
     }
     return transaction;
 }
@@ -184,6 +192,7 @@ Transaction record_absence(const WitnessState& seen, const Names& hosts) {
     for (const std::string& host : hosts) {
         transaction.when.push_back(unchanged("boot", seen.boots, host));
         transaction.when.push_back(absent(key("present", host)));
+        transaction.when.push_back(unchanged("armed", seen.armed, host));
         add_absence(transaction, host, last_boot(seen, host));
     }
     return transaction;
@@ -220,7 +229,7 @@ Transaction set_counter(const WitnessState& seen, const std::string& host, std::
 Transaction forget(const WitnessState& seen, const std::string& mark) {
     Transaction transaction{{stands(key("memory", "mark"), seen.memory)},
                             {{key("memory", "mark"), mark}}};
-    for (const char* kind : {"active", "condemned", "counter", "dead", "lead", "solo"}) {
+    for (const char* kind : {"active", "armed", "condemned", "counter", "dead", "lead", "solo"}) {
         transaction.then.push_back({.key = key(kind, ""), .prefix = true});
     }
     return transaction;

@@ -71,6 +71,8 @@ void take(WitnessState& state, std::string_view kind, std::string name, const En
         state.memory = entry.value;
     } else if (kind == "dead") {
         state.dead[std::move(name)] = entry.value;
+    } else if (kind == "armed") {
+        state.armed[std::move(name)] = entry.value;
     } else if (kind == "counter") {
         state.counters[std::move(name)] = parse_integer(entry.value, 0, INT64_MAX / 2).value_or(0);
     } else if (kind == "present" || kind == "lead") {
@@ -148,6 +150,14 @@ bool WitnessState::is_dead(std::string_view host) const {
     const auto last = boots.find(host);
     return proven != dead.end() &&
            (last == boots.end() ? proven->second.empty() : proven->second == last->second);
+}
+
+bool WitnessState::is_armed(std::string_view host) const {
+    const auto promise = armed.find(host);
+    const auto last = boots.find(host);
+    return promise != armed.end() && last != boots.end() &&
+           (last->second == promise->second ||
+            last->second == std::string(absent_prefix) + promise->second);
 }
 
 bool WitnessState::shows_life(std::string_view host, const Names& ring) const {

@@ -1,5 +1,6 @@
 #include <twinsite/base/handle.hpp>
 #include <twinsite/base/text.hpp>
+#include <twinsite/log/deferred.hpp>
 #include <twinsite/log/log.hpp>
 
 #include <qb/qblog.h>
@@ -51,6 +52,7 @@ constexpr const char* source = "log.cpp";
 std::atomic<int> threshold{-1};
 Options current;
 bool initialized = false;
+std::function<void(std::function<void()>)> deferred;
 
 int priority(Level level) {
     switch (level) {
@@ -90,6 +92,19 @@ void initialize(const QbLibrary& qb) {
     initialized = true;
 }
 
+void emit(Level level, const std::string& line) {
+    const QbLibrary* qb = qb_library();
+    if (qb == nullptr) { // a message is worth more than its form
+        fmt::print(stderr, "{}: {}\n", current.name, line);
+        return;
+    }
+    if (!initialized) {
+        initialize(*qb);
+    }
+    qb->from_external_source("twinsite", source, "%s", static_cast<std::uint8_t>(priority(level)),
+                             1, 0, line.c_str());
+}
+
 } // namespace
 
 Session::Session(const Options& options) {
@@ -115,16 +130,15 @@ void write(Level level, std::string_view message) {
         return;
     }
     const std::string line = one_line(message); // parts of it may be a guest's or a peer's
-    const QbLibrary* qb = qb_library();
-    if (qb == nullptr) { // a message is worth more than its form
-        fmt::print(stderr, "{}: {}\n", current.name, line);
-        return;
+    if (deferred) {
+        deferred([level, line] { emit(level, line); });
+    } else {
+        emit(level, line);
     }
-    if (!initialized) {
-        initialize(*qb);
-    }
-    qb->from_external_source("twinsite", source, "%s", static_cast<std::uint8_t>(priority(level)),
-                             1, 0, line.c_str());
+}
+
+void write_through(std::function<void(std::function<void()>)> executor) {
+    deferred = std::move(executor);
 }
 
 } // namespace twinsite::log

@@ -188,6 +188,10 @@ struct QuorumProbe::Connection {
 };
 
 Result<bool> QuorumProbe::is_quorate() {
+    return TRY(state()).quorate;
+}
+
+Result<QuorumProbe::State> QuorumProbe::state() {
     static const std::optional<VotingLibrary> library = VotingLibrary::load();
     if (!library) {
         return fail(ErrorKind::not_installed, "Corosync's libvotequorum is not installed");
@@ -202,7 +206,10 @@ Result<bool> QuorumProbe::is_quorate() {
     votequorum_info info{};
     const cs_error_t code = library->getinfo(connection_->handle, VOTEQUORUM_QDEVICE_NODEID, &info);
     if (code == CS_OK) {
-        return (info.flags & VOTEQUORUM_INFO_QUORATE) != 0;
+        const bool has_vote = (info.flags & VOTEQUORUM_INFO_QDEVICE_CAST_VOTE) != 0;
+        return State{.quorate = (info.flags & VOTEQUORUM_INFO_QUORATE) != 0,
+                     .needs_vote =
+                         info.total_votes < info.quorum + (has_vote ? info.qdevice_votes : 0)};
     }
     if (code != CS_ERR_TRY_AGAIN) {
         connection_.reset();

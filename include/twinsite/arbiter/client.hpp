@@ -53,6 +53,11 @@ inline constexpr std::string_view as_promoted = "promoted";
 inline constexpr std::string_view evict = "evict"; ///< HOST: this member has to self-fence
 /// LUN: given if the witness vouches that the other site has no unreplicated writes.
 inline constexpr std::string_view current = "current";
+/// This host is about to stop self-fencing. Not yet while others may rely on it; an older arbiter,
+/// which has promised nothing, refuses.
+inline constexpr std::string_view withdraw = "withdraw";
+/// Given, with the members that have not reported an armed watchdog to the witness.
+inline constexpr std::string_view unarmed = "unarmed";
 // For these two, "given" is an objection, because an older arbiter refuses what it does not know.
 /// LUN: it or one of its VMs may be active in another partition.
 inline constexpr std::string_view occupied = "occupied";

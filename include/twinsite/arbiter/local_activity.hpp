@@ -11,6 +11,10 @@
 
 namespace twinsite::arbiter {
 
+[[nodiscard]] inline bool is_idle(const Activity& activity) {
+    return activity.known && activity.vms.empty() && activity.luns.empty();
+}
+
 class LocalActivity {
 public:
     /// The marks are kept next to the arbiter's SOCKET.
@@ -26,8 +30,9 @@ public:
     [[nodiscard]] Status claim_vm(std::string_view resource, Clock& clock,
                                   const Deadline& deadline) const;
 
+    /// Only what the agents have marked. Activity::known is false after an error.
+    [[nodiscard]] Activity read_marks() const;
     /// Also includes the domains in libvirt's PID_FILES, such as an incoming migration.
-    /// Activity::known is false after an error.
     [[nodiscard]] Activity read(const std::filesystem::path& pid_files = "/run/libvirt/qemu") const;
 
 private:

@@ -44,6 +44,13 @@ bool must_end(const WitnessState& seen, const std::string& host, const std::stri
 Transaction return_to_life(const WitnessState& seen, const std::string& host,
                            const Presence& presence);
 
+/// HOST, running as BOOT, self-fences without quorum. Refused after any withdrawal that is not in
+/// SEEN, so that a delayed request cannot undo one.
+Transaction publish_armed(const WitnessState& seen, const std::string& host,
+                          const std::string& boot);
+/// Refused if others already rely on the end of HOST. MARK has never been used before.
+Transaction withdraw_armed(const std::string& host, const std::string& mark);
+
 /// The witness is new: MARK tells what it remembers from what an earlier one did.
 Transaction begin_memory(const std::string& mark);
 

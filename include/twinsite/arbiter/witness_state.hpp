@@ -79,6 +79,10 @@ struct Solo {
     friend bool operator==(const Solo&, const Solo&) = default;
 };
 
+/// With this prefix on "boot" and "dead", every release reads a host as dead, but the record
+/// matches no real boot (must_end).
+inline constexpr std::string_view absent_prefix = "absent:";
+
 struct WitnessState {
     std::map<std::string, Presence, std::less<>> present{};  ///< by host
     std::map<std::string, Lead, std::less<>> leads{};        ///< by site
@@ -92,11 +96,15 @@ struct WitnessState {
     std::string memory{};
     /// By host. A counter only ever increases, unless the witness is restored from a snapshot.
     std::map<std::string, std::int64_t, std::less<>> counters{};
+    /// By host: the start that promises to self-fence without quorum, or a withdrawal of that.
+    std::map<std::string, std::string, std::less<>> armed{};
 
     /// Every host of the site, where nobody has written otherwise.
     [[nodiscard]] Lead lead(const Hosts& hosts, std::string_view site) const;
     /// Proven dead, and not started since.
     [[nodiscard]] bool is_dead(std::string_view host) const;
+    /// Its last start has published that it self-fences, and has not withdrawn this.
+    [[nodiscard]] bool is_armed(std::string_view host) const;
     /// It holds a lease, or somebody who does and is not in RING calls it a member.
     [[nodiscard]] bool shows_life(std::string_view host, const Names& ring) const;
     /// Hosts outside RING whose end nobody has proven, and who show no sign of life. Without the

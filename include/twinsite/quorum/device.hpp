@@ -51,7 +51,13 @@ Result<std::unique_ptr<Device>> open_device();
 /// Corosync is running. Reconnects when necessary.
 class QuorumProbe {
 public:
-    /// Blocks while Corosync hangs. Errors: those of open_device().
+    struct State {
+        bool quorate = false;
+        bool needs_vote = false; ///< the members are too few without a quorum device
+    };
+
+    /// Both block while Corosync hangs. Errors: those of open_device().
+    Result<State> state();
     Result<bool> is_quorate();
 
 private:

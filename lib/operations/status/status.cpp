@@ -3,6 +3,7 @@
 #include "lib/operations/vms/lease.hpp"
 #include "lib/operations/vms/migration_states.hpp"
 
+#include <twinsite/arbiter/client.hpp>
 #include <twinsite/arbiter/self_fencing.hpp>
 #include <twinsite/base/readiness.hpp>
 #include <twinsite/base/text.hpp>
@@ -217,6 +218,25 @@ void add_watchdog_findings(Environment& env, const site::Topology& topology, Sta
                       std::back_inserter(report.findings));
 }
 
+void add_unarmed_findings(Environment& env, StatusReport& report) {
+    const auto reply =
+        arbiter::ask({std::string(arbiter::question::unarmed)}, env.clock,
+                     env.deadline(Milliseconds(3'000)), env.path(arbiter::socket_file));
+    if (!reply || reply->proof != arbiter::Proof::given) {
+        return; // other findings cover an arbiter that is unreachable or outdated
+    }
+    for (const std::string& node : split(reply->reason)) {
+        report.findings.push_back(
+            {"watchdog-unarmed", site::Severity::warning, node,
+             fmt::format("{} has not reported an armed watchdog to the witness: if it fails and "
+                         "cannot be powered off, its VMs and LUNs wait for an operator",
+                         node),
+             fmt::format("On {}, see \"journalctl -u twinsite-watchdog -u twinsite-arbiter\". "
+                         "After an upgrade, restart twinsite-arbiter there.",
+                         node)});
+    }
+}
+
 /// The constraint of a "vm migrate" that is in progress is not a leftover.
 bool is_current_migration(const site::Finding& finding, site::ClusterSnapshot& snapshot) {
     if (finding.code != "leftover-move-constraint") {
@@ -383,6 +403,9 @@ Result<StatusReport> read_status(Environment& env, const site::Topology& topolog
     }
     if (snapshot.quorum) {
         add_watchdog_findings(env, topology, report);
+    }
+    if (snapshot.arbiter && snapshot.arbiter->witness) {
+        add_unarmed_findings(env, report);
     }
     add_migration_findings(env, snapshot, report);
     add_manual_resource_findings(env, topology, snapshot, report);

@@ -136,6 +136,10 @@ constexpr auto kinds = std::to_array<FindingKind>({
      "\"arbitrated\" (etcd) need a witness, protocol C and watchdogs with the rendered sbd "
      "timeout. Otherwise a network partition can leave VMs stopped or running twice.",
      "Add what is missing, or choose another policy."},
+    {"watchdog-unarmed", cluster, "A node has not reported an armed watchdog",
+     "Under \"arbitrated\", only such a node is presumed dead after a time. Its device is failing, "
+     "Pacemaker has left resources running, or its arbiter is of an earlier release.",
+     "Repair the device, start Pacemaker, or restart twinsite-arbiter."},
     {"sites-apart", cluster, "Network partition between the sites",
      "Under \"arbitrated\", each site continues with its own LUNs and VMs.",
      "Repair the inter-site link; the sites rejoin automatically."},

@@ -177,6 +177,9 @@ TEST_F(Arbitrated, the_arbiter_votes_before_pacemaker_starts_and_is_replaced_whe
     type("systemctl kill -s STOP twinsite-watchdog; sleep 12; systemctl is-active "
          "twinsite-watchdog");
     EXPECT_EQ(type("pidof pacemakerd"), pacemaker);
+    // Corosync's messages are evidence enough without the witness.
+    type("corosync-cpgtool | grep twinsite-watchdog; chrt -p $(pidof twinsite-arbiter) | grep "
+         "SCHED_RR");
     // A reset would be the end of this program.
     type("systemctl stop corosync; sleep 12; test ! -e /run/twinsite/watchdog");
 

@@ -94,7 +94,7 @@ void World::count_votes(Host& host) {
         host.quorate = quorate;
         host.was_quorate = host.was_quorate || quorate;
     }
-    if (host.quorate || !host.was_quorate) {
+    if (host.quorate || !host.was_quorate || !host.armed) {
         host.ends_at = 0;
     } else if (host.ends_at == 0) {
         host.ends_at = now_ + between(tick, timing_.watchdog);
@@ -192,6 +192,18 @@ void World::heard(Host& host, Time sent, const WitnessState& seen) {
     } else if (seen.memory != host.memory) {
         host.memory = seen.memory;
         host.memory_at = now_;
+    }
+    if (host.disarming && host.armed) {
+        ask(
+            host,
+            [name = host.name, mark = std::to_string(now_)](const WitnessState& /*now*/) {
+                return std::optional(withdraw_armed(name, mark));
+            },
+            [&host](bool done, const WitnessState& /*now*/) {
+                host.armed = host.armed && !(done && host.disarming);
+            });
+    } else if (!host.disarming && seen.present.contains(host.name) && !seen.is_armed(host.name)) {
+        witness_.commit(publish_armed(seen, host.name, std::to_string(host.boot)), host.name);
     }
     const Judgement judgement = judge(sites_, standing_of(host), seen);
     const std::string ring = std::to_string(host.ring);

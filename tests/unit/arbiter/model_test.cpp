@@ -122,6 +122,43 @@ TEST(ArbitratedModel, no_acknowledged_write_is_lost_and_all_comes_home_by_itself
     }
 }
 
+/// No PDU responds, so that everything depends on self-fencing.
+void strike_with_unarmed_hosts(World& world) {
+    for (const char* site : {"a", "b"}) {
+        world.pdus_answer(site, "a", false);
+        world.pdus_answer(site, "b", false);
+    }
+    for (int fault = 0; fault < 5 && world.violation().empty(); ++fault) {
+        for (const std::string& host : world.sites().all()) {
+            world.disarm(host, world.between(0, 1) == 0);
+            world.run(world.between(0, 2'000));
+            world.witness_sees(host, world.between(0, 2) != 0);
+        }
+        random_fault(world);
+        world.run(world.between(1, 70) * 1'000);
+    }
+}
+
+TEST(ArbitratedModel, an_unarmed_host_is_never_presumed_dead) {
+    const unsigned first = from_environment("TWINSITE_MODEL_SEED", 1);
+    for (unsigned seed = first; seed < first + from_environment("TWINSITE_MODEL_RUNS", 40);
+         ++seed) {
+        World world(clusters[seed % clusters.size()], seed);
+        strike_with_unarmed_hosts(world);
+        ASSERT_EQ(world.violation(), "") << "seed " << seed << "\n" << world.history();
+    }
+}
+
+TEST(ArbitratedModel, would_find_a_proof_of_death_that_ignores_the_watchdog) {
+    std::string found;
+    for (unsigned seed = 1; seed < 400 && found.empty(); ++seed) {
+        World world(clusters[seed % clusters.size()], seed, {.trusts_everyone = true});
+        strike_with_unarmed_hosts(world);
+        found = world.violation();
+    }
+    EXPECT_TRUE(found.ends_with("lives, but is proven dead by time")) << found;
+}
+
 /// The membership still has the dead, and has stood for long.
 TEST(ArbitratedModel, a_witness_that_is_set_up_anew_just_when_a_site_dies_in_a_cut) {
     for (Time after = 0; after <= 12'000; after += 2'000) {

@@ -64,8 +64,12 @@ void World::fence(Host& dc, const std::string& target, Host::Lost& lost) {
         }
         return;
     }
+    WitnessState believed = seen;
+    if (timing_.trusts_everyone) {
+        believed.armed = seen.boots;
+    }
     const Verdict verdict =
-        sees ? is_dead_by_time(sites_, here, seen, target, silence(dc, target), timing_.dead)
+        sees ? is_dead_by_time(sites_, here, believed, target, silence(dc, target), timing_.dead)
              : Verdict{Proof::refused, "no witness"};
     if (verdict.proof == Proof::given &&
         witness_.commit(record_death(seen, target, true), dc.name)) {

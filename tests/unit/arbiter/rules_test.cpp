@@ -137,8 +137,10 @@ TEST(Power, is_taken_from_whom_its_own_site_does_not_want_or_nobody_can_speak_fo
 
 TEST(DeathByTime, needs_both_clocks_and_no_majority_out_of_sight) {
     const Standing here = in("a1", a);
+    WitnessState seen = with({a});
+    seen.boots["b1"] = seen.armed["b1"] = "boot";
     const auto proof = [&](int gone, std::optional<int> silent) {
-        return is_dead_by_time(hosts, here, with({a}), "b1",
+        return is_dead_by_time(hosts, here, seen, "b1",
                                {Milliseconds(gone),
                                 silent ? std::optional(Milliseconds(*silent)) : std::nullopt},
                                {Milliseconds(30'000), Milliseconds(18'000)})
@@ -153,6 +155,8 @@ TEST(DeathByTime, needs_both_clocks_and_no_majority_out_of_sight) {
                   .proof,
               Proof::refused)
         << "a2, b1 and b2 may be quorate without the witness";
+    seen.boots["b1"] = "later boot";
+    EXPECT_EQ(proof(90'000, 90'000), Proof::refused) << "that start has promised nothing";
 }
 
 class Luns : public ::testing::Test {

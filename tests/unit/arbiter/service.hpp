@@ -74,7 +74,8 @@ struct OneHost {
     OneHost(const std::string& name, model::Witness& shared, Clock& clock)
         : witness(shared, name)
         , arbiter(plan_for(name), "boot-" + name, scratch.path() / "witness",
-                  {device, witness, clock, [this] { return activity; }}) {
+                  {device, witness, clock, [this] { return activity; },
+                   [this](bool /*idle*/) { return armed; }}) {
         turn();
     }
 
@@ -90,6 +91,7 @@ struct OneHost {
 
     testing::ScratchDirectory scratch;
     Activity activity;
+    bool armed = true;
     FakeDevice device;
     FakeWitness witness;
     Arbiter arbiter;

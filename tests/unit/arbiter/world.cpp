@@ -121,6 +121,13 @@ void World::stop_arbiter(const std::string& name, Time duration) {
     note(fmt::format("{}: its arbiter hangs for {} s", name, duration / 1000));
 }
 
+void World::disarm(const std::string& name, bool disarms) {
+    Host& host = hosts_.at(name);
+    host.disarming = disarms;
+    host.armed = host.armed || !disarms;
+    note(fmt::format("{} {}", name, disarms ? "wants to disarm" : "is armed again"));
+}
+
 void World::end(Host& host, const std::string& why) {
     if (!host.power) {
         return;

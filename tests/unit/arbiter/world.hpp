@@ -30,6 +30,7 @@ struct Timing {
     Time watchdog = 12'000;
     Time lease = 8'000;
     Bounds dead{};
+    bool trusts_everyone = false; ///< a host counts as armed whatever it has published
 };
 
 /// etcd: one order of all changes, and leases.
@@ -68,6 +69,9 @@ struct Host {
     bool quorate = false;
     bool was_quorate = false;
     Time ends_at = 0; ///< without quorum, by its watchdog; 0: not
+
+    bool armed = true;      ///< otherwise it keeps running without quorum
+    bool disarming = false; ///< once the witness has confirmed the withdrawal
 
     // The arbiter
     Time stopped_until = 0; ///< the process hangs
@@ -125,6 +129,8 @@ public:
     void heal();
     void kill(const std::string& host, Time back_after);
     void stop_arbiter(const std::string& host, Time duration);
+    /// Its device fails, or its cluster services stop and leave the guests. Until the next call.
+    void disarm(const std::string& host, bool disarms = true);
     void witness_sees(const std::string& host, bool sees) { sees_witness_[host] = sees; }
     void witness_up(bool up) { witness_up_ = up; }
     /// Somebody sets it up anew.

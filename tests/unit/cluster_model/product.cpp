@@ -20,6 +20,7 @@ void Cluster::start_arbiter(Id id, arbiter::Arbiter::Adapters adapters) {
         }
         return activity;
     };
+    adapters.is_armed = [](bool /*idle*/) { return true; };
     host(id).arbiter.emplace(plan_for(id), std::to_string(host(id).boots),
                              disks_.path() / host(id).name, std::move(adapters));
 }

@@ -1,11 +1,15 @@
+#include "arbiter/server.hpp"
 #include "tests/unit/assessment/healthy_cluster.hpp"
 #include "tests/unit/operations/fake_environment.hpp"
 
+#include <twinsite/arbiter/client.hpp>
 #include <twinsite/arbiter/self_fencing.hpp>
 #include <twinsite/base/file.hpp>
 #include <twinsite/operations/inspection.hpp>
 
 #include <gmock/gmock.h>
+
+#include <future>
 
 namespace twinsite::operations {
 namespace {
@@ -63,6 +67,33 @@ TEST(ReadStatus, reports_a_watchdog_service_that_has_stopped) {
     EXPECT_THAT(read_status(fake.env, topology).value().findings, ::testing::Not(reported));
     fake.clock.pause(std::chrono::seconds(5));
     EXPECT_THAT(read_status(fake.env, topology).value().findings, reported);
+}
+
+TEST(ReadStatus, reports_the_members_that_the_arbiter_calls_unarmed) {
+    testing::FakeEnvironment fake(testing::example_text());
+    site::Topology topology = testing::example_topology();
+    topology.policy.isolation = site::Isolation::arbitrated;
+    fake.cluster.votes = site::Quorum{.quorate = true};
+    fake.cluster.arbitration.witness = true;
+    const auto socket = fake.env.path(arbiter::socket_file);
+    std::filesystem::create_directories(socket.parent_path());
+    const auto server = arbiter::Server::listen(socket).value();
+    const auto unarmed = [&](const std::string& reply) {
+        auto status =
+            std::async(std::launch::async, [&] { return read_status(fake.env, topology); });
+        while (status.wait_for(Milliseconds(1)) != std::future_status::ready) {
+            server.serve([&](const auto& /*words*/) { return reply; });
+        }
+        const StatusReport report = status.get().value();
+        std::string nodes;
+        for (const site::Finding& finding : report.findings) {
+            nodes += finding.code == "watchdog-unarmed" ? finding.where + ";" : "";
+        }
+        return nodes;
+    };
+    EXPECT_EQ(unarmed("given 0 rz1-b rz2-a\n"), "rz1-b;rz2-a;");
+    EXPECT_EQ(unarmed("given 0 \n"), "");
+    EXPECT_EQ(unarmed("refused 0 unknown arbiter request\n"), "");
 }
 
 } // namespace
