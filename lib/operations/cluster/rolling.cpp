@@ -18,6 +18,7 @@ namespace twinsite::operations {
 namespace {
 
 constexpr std::chrono::seconds rolling_poll_interval{2};
+constexpr Milliseconds vote_timeout{45'000};
 constexpr Milliseconds shortest_drain_timeout = std::chrono::minutes(15);
 /// The checkpoint key of the node that this operation has drained.
 constexpr const char* visiting_key = "visiting";
@@ -42,12 +43,57 @@ std::string missing_redundancy(const site::Topology& topology, const site::Clust
     return missing;
 }
 
+/// The remaining nodes would self-fence, and one of them may be running all VMs by then.
+Status check_votes_without(const site::Topology& topology, const site::Quorum& quorum,
+                           const site::Node& leaving) {
+    std::size_t present = 0;
+    std::vector<std::string> without_vote;
+    for (const site::Node& node : topology.members()) {
+        const auto voter = std::ranges::find(quorum.voters, node.id, &site::Voter::node_id);
+        if (node.name != leaving.name && voter != quorum.voters.end()) {
+            ++present;
+            if (!voter->has_vote) {
+                without_vote.push_back(node.name);
+            }
+        }
+    }
+    const bool vote_suffices = topology.policy.isolation == site::Isolation::arbitrated
+                                   ? present > 0
+                                   : present + 1 >= quorum.needed_votes;
+    if (present >= quorum.needed_votes || (vote_suffices && without_vote.empty())) {
+        return {};
+    }
+    return fail(ErrorKind::conflict,
+                fmt::format("without {}, the remaining nodes would lose quorum and self-fence: {}",
+                            leaving.name,
+                            vote_suffices
+                                ? "restore the witness's vote on " + join(without_vote, ", ")
+                                : "start the missing nodes"));
+}
+
 /// The steps of one visit.
 struct NodeVisit {
     Environment& env;
     std::shared_ptr<const site::Topology> topology;
     std::string node;
     Milliseconds timeout{};
+
+    /// Waits briefly, because a node that has just rebooted gets its vote late.
+    [[nodiscard]] Status check_votes() const {
+        const site::Node& leaving = *topology->node(node);
+        if (leaving.remote || topology->policy.isolation == site::Isolation::keep_home) {
+            return {};
+        }
+        Status enough;
+        poll_until(env.clock, env.deadline(std::min(timeout, vote_timeout)), rolling_poll_interval,
+                   [&] {
+                       enough = env.cluster.quorum().and_then([&](const site::Quorum& quorum) {
+                           return check_votes_without(*topology, quorum, leaving);
+                       });
+                       return enough.has_value();
+                   });
+        return enough;
+    }
 
     /// Redundancy cannot return while an interrupted run still has this node drained.
     [[nodiscard]] Status wait_until_dispensable() const {
@@ -95,6 +141,7 @@ struct NodeVisit {
                 [&](const std::string& id) { return env.checkpoint.save(boot_key(), id); }));
         }
         const std::string before = env.checkpoint.get(boot_key());
+        TRY(now == before ? check_votes() : Status());
         const Status started = now == before ? start() : Status();
         if (!started && started.error().kind == ErrorKind::internal) {
             return fail(started.error()); // any other error may be the node going down
@@ -223,9 +270,11 @@ Plan plan_rolling(Environment& env, const site::Topology& topology, std::vector<
             continue;
         }
         const NodeVisit on{env, shared, visit.node, timeout};
-        result.add({.name = wait, .effect = Effect::none, .run = [on] {
-                        return on.wait_until_dispensable();
-                    }});
+        const auto is_dispensable = [on, reboots = visit.reboot.has_value()] {
+            return on.wait_until_dispensable().and_then(
+                [&] { return reboots ? on.check_votes() : Status(); });
+        };
+        result.add({.name = wait, .effect = Effect::none, .run = is_dispensable});
         // Never skipped: the operator may have undrained the node since the interruption. Once a
         // reboot has been requested, its mirrors must not start again.
         const bool rebooting =
