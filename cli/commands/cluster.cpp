@@ -140,6 +140,8 @@ void declare_go_live(Command& command) {
                         .target = &request.without,
                         .help = "The failed nodes, a failed site, or \"witness\"",
                         .commas = true},
+                       {"--new-witness", &request.new_witness,
+                        "Install etcd on this host, in place of a witness that is lost too"},
                        {.names = "--lun",
                         .target = &request.luns,
                         .help = "Accept missing writes for these LUNs only",

@@ -48,7 +48,9 @@ Result<std::string> why_balance_is_not_due(Environment& env);
 // Recovery needs no quorum, and does not wait for the cluster lock: its holder may be waiting for
 // the very LUN that is being recovered.
 
-struct GoLiveRequest : site::GoLiveWish {};
+struct GoLiveRequest : site::GoLiveWish {
+    std::string new_witness{}; ///< the host that replaces a lost witness.host
+};
 Result<Plan> plan(Environment& env, const GoLiveRequest& request);
 Result<Locks> locks(Environment& env, const GoLiveRequest& request);
 

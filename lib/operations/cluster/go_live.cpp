@@ -1,3 +1,5 @@
+#include "lib/operations/witness/replacement.hpp"
+
 #include <twinsite/base/text.hpp>
 #include <twinsite/base/tool_commands.hpp>
 #include <twinsite/mirror/contact.hpp>
@@ -19,6 +21,8 @@ namespace {
 
 constexpr std::chrono::seconds go_live_tool_timeout{120};
 constexpr std::chrono::seconds quorum_change_timeout{20};
+/// A new arbiter leaves other hosts a minute to start.
+constexpr std::chrono::seconds new_vote_timeout{120};
 
 std::string last_contact_text(const Environment& env, const site::Takeover& takeover) {
     if (takeover.node != env.node) {
@@ -83,7 +87,13 @@ void report_go_live(Environment& env, const site::Topology& topology,
 }
 
 Status confirm_fencing(Environment& env, const std::string& node, bool arbitrated) {
-    TRY(arbitrated ? env.cluster.confirm_to_witness(node) : Status());
+    if (Status told = arbitrated ? env.cluster.confirm_to_witness(node) : Status(); !told) {
+        if (!env.cluster.arbiter().witness) {
+            env.step_had_no_effect = true;
+            told.error().message += " (if it is lost, add --new-witness HOST)";
+        }
+        return told;
+    }
     const auto done = env.commands.run_ok({{"stonith_admin", "--confirm", node}, {}, {}},
                                           env.deadline(go_live_tool_timeout));
     return done ? Status() : fail(done.error().in("could not confirm the fencing of " + node));
@@ -106,6 +116,17 @@ Status take_quorum(Environment& env, unsigned votes) {
                                    votes));
 }
 
+Status wait_for_new_vote(Environment& env) {
+    return poll_until(env.clock, env.deadline(new_vote_timeout), Milliseconds(2'000),
+                      [&] {
+                          const auto live = read_cluster(env);
+                          return live && live->state.quorate;
+                      })
+               ? Status()
+               : fail(ErrorKind::timeout,
+                      "the new witness has not given quorum: " + env.cluster.arbiter().reason);
+}
+
 /// Pacemaker accepts the change only when it knows of the quorum, shortly after Corosync.
 Status lift_promotion_bans(Environment& env, const site::Takeover& takeover) {
     for (const std::string& ban : takeover.bans) {
@@ -121,8 +142,9 @@ Status lift_promotion_bans(Environment& env, const site::Takeover& takeover) {
     return {};
 }
 
-Plan go_live_steps(Environment& env, const site::GoLive& decision, bool arbitrated) {
-    Plan result;
+Plan go_live_steps(Environment& env, const site::GoLive& decision, bool arbitrated,
+                   const std::optional<WitnessReplacement>& witness) {
+    Plan result = witness ? witness->install : Plan();
     const auto completed = std::make_shared<std::vector<std::string>>();
     const auto add = [&](std::string name, Effect effect, const std::string& fact,
                          const std::function<Status()>& work) {
@@ -147,6 +169,11 @@ Plan go_live_steps(Environment& env, const site::GoLive& decision, bool arbitrat
         add(fmt::format("confirm that {} is powered off", node), Effect::destructive,
             node + " is confirmed as dead",
             [&env, node, arbitrated] { return confirm_fencing(env, node, arbitrated); });
+    }
+    if (witness) {
+        add("wait for quorum", Effect::none, "the new witness gives quorum",
+            [&env] { return wait_for_new_vote(env); });
+        result.add(witness->distribute);
     }
     // Withdrawn when the plan is destroyed, unless its last change has succeeded.
     const auto losses = std::make_shared<mirror::AcceptedLosses>(env.commands);
@@ -202,14 +229,33 @@ Result<Plan> plan(Environment& env, const GoLiveRequest& request) {
     site::GoLiveWish wanted = request;
     wanted.force |=
         env.checkpoint.resumed && std::ranges::none_of(live.state.nodes, &site::NodeState::unclean);
+    const bool arbitrated = topology.policy.isolation == site::Isolation::arbitrated;
+    const bool replaces_witness = !request.new_witness.empty();
+    const bool names_witness = arbitrated && topology.node(site::witness_word) == nullptr &&
+                               std::erase(wanted.without, site::witness_word) > 0;
+    if (names_witness && !replaces_witness) {
+        return fail(ErrorKind::conflict,
+                    "the failover needs a witness: restore it, or add --new-witness HOST");
+    }
+    wanted.force |= replaces_witness;
     const auto found = site::plan_go_live(topology, live.cib, live.state,
                                           quorum ? std::optional(*quorum) : std::nullopt, wanted);
-    const auto decision = TRY(
+    auto decision = TRY(
         found || found.error().kind == ErrorKind::conflict ? found : bad_request(found.error()));
+    std::optional<WitnessReplacement> witness;
+    if (replaces_witness) {
+        witness = TRY(plan_witness_replacement(env, topology, live.state, decision.dead,
+                                               request.new_witness));
+        decision.witness_dead = true;
+        decision.lacks_quorum = false; // the new witness gives it
+    }
     env.reporter.result("site", request.site);
     report_go_live(env, topology, decision);
-    Plan result =
-        go_live_steps(env, decision, topology.policy.isolation == site::Isolation::arbitrated);
+    if (witness) {
+        env.reporter.note("Keep the old witness off, or erase it: it could give a returning node "
+                          "a vote of its own.");
+    }
+    Plan result = go_live_steps(env, decision, arbitrated, witness);
     if (env.options.wait) {
         result.add({.name = "wait for the failover",
                     .effect = Effect::none,

@@ -426,6 +426,44 @@ TEST(ClusterOperations, apply_ignores_the_empty_set_that_a_resource_restart_leav
     EXPECT_THAT(model.reporter.text, HasSubstr("lun_red  (the order or the IDs of its elements)"));
 }
 
+/// No node can leave without the VOTES of the witness.
+void arbitrate(ClusterModel& model, bool votes) {
+    Json topology = Json::parse(testing::example_text(), nullptr, true, true);
+    topology["policy"]["isolation"] = "arbitrated";
+    topology["witness"] = {{"host", "third"}, {"etcd", {"https://192.0.2.9:2379"}}};
+    ASSERT_TRUE(write_note(model.env.topology_file, topology.dump()));
+    model.cluster.votes = site::Quorum{.quorate = true, .needed_votes = 4};
+    for (const site::Node& node : testing::example_topology().nodes) {
+        model.cluster.votes->voters.push_back({node.id, true, votes});
+    }
+    model.cluster.arbitration.witness = votes;
+}
+
+TEST(ClusterOperations, maintain_reboots_no_node_whose_vote_the_others_need) {
+    for (const bool votes : {false, true}) {
+        ClusterModel model;
+        arbitrate(model, votes);
+        const std::string error = model.error_of(MaintainRequest{"", true, {"rz2-b"}});
+        EXPECT_EQ(error.find("restore the witness's vote") != std::string::npos, !votes) << error;
+        EXPECT_EQ(model.boots["rz2-b"], votes ? 1 : 0);
+        EXPECT_TRUE(site::nodes_in_standby(model.cluster.cib).empty());
+    }
+}
+
+TEST(ClusterOperations, go_live_replaces_only_a_lost_witness_that_no_running_node_can_use) {
+    ClusterModel model;
+    arbitrate(model, true);
+    model.lose_rz2();
+    const auto refusal = [&](std::vector<std::string> without, std::string witness) {
+        return model.error_of(GoLiveRequest{{"", std::move(without), {}}, std::move(witness)});
+    };
+    EXPECT_THAT(refusal({"rz2", "witness"}, ""), HasSubstr("add --new-witness"));
+    EXPECT_THAT(refusal({"rz2"}, "rz1-a"), HasSubstr("is a cluster node"));
+    EXPECT_THAT(refusal({"rz2-a"}, "fourth"), HasSubstr("rz2-b is missing too"));
+    EXPECT_THAT(refusal({"rz2"}, "fourth"), HasSubstr("it is not dead"));
+    EXPECT_THAT(model.nodes.log, ::testing::IsEmpty());
+}
+
 TEST(ClusterOperations, go_live_contacts_no_other_node_and_withdraws_a_failed_acceptance) {
     ClusterModel model;
     model.lose_rz2();
