@@ -1,5 +1,6 @@
 """The steps, in order."""
 
+import contextlib
 import re
 from collections.abc import Callable, Collection
 from xml.etree import ElementTree
@@ -105,18 +106,24 @@ def quick_start(lab: Lab) -> None:
     require_confined(lab, GUEST)
     warnings = lab.output(f"grep 'warning:' /var/log/libvirt/qemu/{GUEST}.log || true", lab.host())
     require("depends on other features" not in warnings, f"the CPU baseline is inconsistent: {warnings}")
-    events = CountedEvents(lab.hosts, lab.client, Census(lab.layout))
-    small_guests(lab, "live migration", events.live_migration)
-    small_guests(lab, "LUN move", events.lun_move)
-    lab.hosts.settle()
-    victims = [name for name in SMALL_GUESTS if lab.hosts.location(f"vm_{name}").site == NEW_HOME]
-    small_guests(lab, "power failure", events.site_failure, victims)
-    lab.hosts.settle()
+    emulated = slowdown() > 1
+    with contextlib.nullcontext(lambda _title, action, _restarts: action()) if emulated else lab.committing() as measure:
+        events = (CountedEvents if emulated else Events)(lab.hosts, lab.client, Census(lab.layout))
+
+        def play(title: str, action: Callable[[], None], restarted: Collection[str] = ()) -> None:
+            def measured() -> None:
+                measure(title, action, action == events.site_failure)
+
+            small_guests(lab, title, measured, restarted)
+            lab.hosts.settle()
+
+        play("live migration", events.live_migration)
+        play("LUN move", events.lun_move)
+        victims = [name for name in SMALL_GUESTS if lab.hosts.location(f"vm_{name}").site == NEW_HOME]
+        play("power failure", events.site_failure, victims)
     require_confined(lab, GUEST)
-    if slowdown() == 1:
-        lab.wait_for_guest()
     require(not lab.hosts.page.remaining, f"not run: {lab.hosts.page.remaining}")
-    lab.run(f"twinsite vm stop {GUEST} --force --yes")  # a boot sector ignores the power button
+    lab.run(f"twinsite vm stop {GUEST} --yes" + " --force" * emulated)  # a boot sector ignores the power button
     lab.repair()
     lab.hosts.wait_for_failback()
 
