@@ -142,6 +142,15 @@ Status lift_promotion_bans(Environment& env, const site::Takeover& takeover) {
     return {};
 }
 
+Error with_completed_steps(const Error& error, const std::vector<std::string>& completed) {
+    return {.kind = error.kind,
+            .message =
+                fmt::format("{}. Completed steps: {}. Fix the cause and run the same command "
+                            "again; the steps are safe to repeat",
+                            error.message, completed.empty() ? "nothing" : join(completed, "; ")),
+            .source = ErrorSource::cluster};
+}
+
 Plan go_live_steps(Environment& env, const site::GoLive& decision, bool arbitrated,
                    const std::optional<WitnessReplacement>& witness) {
     Plan result = witness ? witness->install : Plan();
@@ -150,13 +159,7 @@ Plan go_live_steps(Environment& env, const site::GoLive& decision, bool arbitrat
                          const std::function<Status()>& work) {
         const auto step = [&env, completed, fact, work]() -> Status {
             if (const Status done = work(); !done) {
-                return fail({.kind = done.error().kind,
-                             .message = fmt::format(
-                                 "{}. Completed steps: {}. Fix the cause and run the same command "
-                                 "again; the steps are safe to repeat",
-                                 done.error().message,
-                                 completed->empty() ? "nothing" : join(*completed, "; ")),
-                             .source = ErrorSource::cluster});
+                return fail(with_completed_steps(done.error(), *completed));
             }
             if (!fact.empty()) {
                 env.reporter.note("done: " + completed->emplace_back(fact));
@@ -226,7 +229,7 @@ Result<Plan> plan(Environment& env, const GoLiveRequest& request) {
     const auto live = TRY(read_cluster(env));
     const auto quorum = env.cluster.quorum();
     // An interrupted run may have left nothing to confirm, which is then no reason to refuse.
-    site::GoLiveWish wanted = request;
+    GoLiveRequest wanted = request;
     wanted.force |=
         env.checkpoint.resumed && std::ranges::none_of(live.state.nodes, &site::NodeState::unclean);
     const bool arbitrated = topology.policy.isolation == site::Isolation::arbitrated;

@@ -45,7 +45,7 @@ TEST(WatchdogDevice, is_refused_if_it_keeps_its_pretimeout) {
 } // namespace
 } // namespace twinsite::arbiter
 
-// NOLINTNEXTLINE(bugprone-reserved-identifier,cert-dcl37-c,cert-dcl51-cpp,readability-identifier-naming)
+// NOLINTNEXTLINE(*-reserved-identifier,cert-dcl*,readability-identifier-naming)
 extern "C" int __wrap_ioctl(int /*file*/, unsigned long request, int* value) {
     auto& state = twinsite::arbiter::driver();
     if (request != WDIOC_GETPRETIMEOUT && request != WDIOC_SETPRETIMEOUT) {
