@@ -26,6 +26,7 @@ from .quick_start.page import Page
 from .quick_start.recovery import Recovery
 from .real_guest import RealGuests
 from .stock_hosts import scenario as stock_hosts
+from .two_hosts import scenario as two_hosts
 
 LAB_MIB = 4096  # four nodes, or two compilers
 QUICK_START_MIB = 6144
@@ -495,6 +496,9 @@ def parser():
         command = add("stock-hosts", lambda a: stock_hosts.run(a, run_command), "test on Debian's kernel, KVM and AppArmor")
         add_programs(command)
         stock_hosts.add_options(command)
+        command = add("two-hosts", lambda a: two_hosts.run(a, run_command), "test self-fencing with two hosts and a witness")
+        add_programs(command)
+        two_hosts.add_options(command)
     add("instances", lambda arguments: instances.require_single(current()), "fail if a guest has more than one qemu process")
     command = add("check", check, "whether a lab can come up here")
     command.add_argument("--memory-mib", type=int, default=LAB_MIB)

@@ -63,11 +63,12 @@ foreach(tool pcs crm)
   add_test(NAME cluster.by_hand_${tool} COMMAND ${PROJECT_SOURCE_DIR}/lab/lab by-hand ${tool} --build ${PROJECT_BINARY_DIR})
 endforeach()
 add_test(NAME cluster.long_outage COMMAND ${PROJECT_SOURCE_DIR}/lab/lab long-outage --build ${PROJECT_BINARY_DIR})
+add_test(NAME cluster.two_hosts COMMAND ${PROJECT_SOURCE_DIR}/lab/lab two-hosts --build ${PROJECT_BINARY_DIR})
 add_test(NAME cluster.minimal_qemu COMMAND ${PROJECT_SOURCE_DIR}/lab/lab quick-start --minimal-qemu --build ${PROJECT_BINARY_DIR})
 add_test(NAME cluster.stock_hosts COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/stock-hosts)
 set_tests_properties(cluster.minimal_qemu cluster.stock_hosts PROPERTIES LABELS scenarios TIMEOUT 14400 RUN_SERIAL TRUE)
 set_tests_properties(cluster.long_outage cluster.planned_work cluster.one_fault cluster.by_hand_pcs cluster.by_hand_crm
-                     PROPERTIES LABELS scenarios TIMEOUT 9000 RUN_SERIAL TRUE)
+                     cluster.two_hosts PROPERTIES LABELS scenarios TIMEOUT 9000 RUN_SERIAL TRUE)
 foreach(pool thick thin)
   add_test(NAME cluster.storage_${pool} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/storage/run ${pool})
   set_tests_properties(cluster.storage_${pool} PROPERTIES LABELS scenarios TIMEOUT 3600 RUN_SERIAL TRUE

@@ -48,7 +48,7 @@ MINUTES = {name: minutes for minutes, names in {
     12: "mirror site_actions losses storage_thick target_moves volumes",
     15: "host truth weekly vm_migration recovery tpm_reservations datastore_images",
     20: "minimal_qemu load remote power xen vmware",
-    25: "by_hand_pcs by_hand_crm life_cycle isolation deploy disk_moves fuzz",
+    25: "two_hosts by_hand_pcs by_hand_crm life_cycle isolation deploy disk_moves fuzz",
     30: "safety second_fault multipath package campaign",
     45: "stock_hosts long_outage one_fault planned_work arbitrated sanitize upgrade upgrade-release",
 }.items() for name in names.split()}

@@ -1,0 +1,1 @@
+"""Two hosts and a witness that depend on self-fencing, because no PDU responds."""
