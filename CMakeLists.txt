@@ -36,6 +36,7 @@ add_subdirectory(fencing/api)
 add_subdirectory(fencing/netpdu)
 include(TwinsiteLibrary)
 install(FILES share/udev/55-twinsite-path-events.rules share/udev/59-twinsite-guest-data.rules
+              share/udev/60-twinsite-watchdog.rules
         DESTINATION lib/udev/rules.d)
 install(FILES share/udev/65-drbd.rules DESTINATION ${TWINSITE_DATA_DIR}/udev)
 configure_file(share/udev/twinsite-drbd.conf.in twinsite-drbd.conf @ONLY)

@@ -7,5 +7,5 @@ twinsite_library(arbiter_service SOURCES answers.cpp arbiter.cpp continuity.cpp 
 twinsite_program(twinsite_arbiter_program OUTPUT twinsite-arbiter DESTINATION ${CMAKE_INSTALL_LIBEXECDIR}/twinsite
                  SOURCES main.cpp LINK twinsite_arbiter_host twinsite_arbiter_service twinsite_config twinsite_process)
 twinsite_program(twinsite_watchdog_program OUTPUT twinsite-watchdog DESTINATION ${CMAKE_INSTALL_LIBEXECDIR}/twinsite
-                 SOURCES watchdog/main.cpp watchdog/pacemaker_hooks.cpp
+                 SOURCES watchdog/device_commands.cpp watchdog/main.cpp watchdog/pacemaker_hooks.cpp
                  LINK twinsite_arbiter twinsite_arbiter_host twinsite_quorum twinsite_config twinsite_process twinsite_log)

@@ -7,6 +7,7 @@
 
 #include <twinsite/arbiter/local_activity.hpp>
 #include <twinsite/arbiter/self_fencing.hpp>
+#include <twinsite/arbiter/watchdog_devices.hpp>
 #include <twinsite/base/file.hpp>
 #include <twinsite/base/text.hpp>
 #include <twinsite/config/topology_file.hpp>
@@ -109,7 +110,8 @@ bool is_host_armed(bool idle) {
     const auto watchdog = read_watchdog_state();
     std::error_code error;
     const bool releasing = std::filesystem::exists(releasing_file, error) || error;
-    return watchdog && is_armed(*watchdog, SystemClock().now(), idle, releasing);
+    const bool slow = std::filesystem::exists(slow_watchdog_file, error) || error;
+    return watchdog && !slow && is_armed(*watchdog, SystemClock().now(), idle, releasing);
 }
 
 Status serve(const Plan& plan, const std::string& file, quorum::Device& device,

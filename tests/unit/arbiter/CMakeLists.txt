@@ -1,5 +1,5 @@
 twinsite_test(arbiter LABEL unit SOURCES double_faults_test.cpp fence_steps_test.cpp rules_test.cpp self_fencing_test.cpp
-                                         service_test.cpp witness.cpp
+                                         service_test.cpp watchdog_devices_test.cpp witness.cpp
               LINK twinsite_arbiter_host twinsite_arbiter_service twinsite_fence_arbiter)
 twinsite_test(arbiter_model LABEL unit TIMEOUT 300 SOURCES cluster.cpp drbd.cpp model_test.cpp pacemaker.cpp witness.cpp world.cpp
               LINK twinsite_arbiter)
