@@ -76,6 +76,16 @@ Status plan_corosync_reload(Machines& machines, std::vector<deploy::Step>& steps
     if (const std::string reason = deploy::why_not_reloadable(old, wanted); !reason.empty()) {
         return fail(ErrorKind::conflict, reason);
     }
+    // An arbiter reads the hosts and Corosync's times only when it starts. Before the reload, so
+    // that an interrupted run repeats this.
+    for (const auto& [node, report] : machines.reports()) {
+        if (report.cluster_runs &&
+            machines.topology().policy.isolation == site::Isolation::arbitrated) {
+            steps.push_back({node,
+                             "restart the arbiter",
+                             {{"systemctl", "try-restart", "twinsite-arbiter"}, {}}});
+        }
+    }
     const auto member = std::ranges::find_if(
         machines.reports(), [](const auto& each) { return each.second.cluster_runs; });
     steps.push_back(
