@@ -49,24 +49,31 @@ Status prompt_assignment(std::vector<std::string>& given, const std::string& key
     return {};
 }
 
-Status prompt_fence_devices(deploy::InitRequest& request, const site::Topology& hosts) {
+Status prompt_fence_devices(operations::InitRequest& request, const site::Topology& hosts) {
     std::set<std::string> asked;
     for (const site::Node& node : hosts.nodes) {
         if (has_assignment(request.bmcs, node.name)) {
             continue;
         }
         if (asked.insert(node.site).second) {
-            TRY(prompt_assignment(
-                request.pdus, node.site,
-                fmt::format("Address of the PDU in {} (empty to use BMCs)", node.site),
-                Reply::optional));
+            TRY(prompt_assignment(request.pdus, node.site,
+                                  fmt::format("Address of the PDU in {} (empty to use BMCs{})",
+                                              node.site,
+                                              request.witness.empty() ? "" : " or watchdogs"),
+                                  Reply::optional));
         }
         if (has_assignment(request.pdus, node.site)) {
             TRY(prompt_assignment(
                 request.outlets, node.name,
                 fmt::format("All outlets that feed {}, separated by commas", node.name)));
+        } else if (request.bmc.user.empty() && !request.witness.empty()) {
+            TRY(prompt_assignment(
+                request.bmcs, node.name,
+                fmt::format("Address of the BMC of {} (empty to use only its watchdog)", node.name),
+                Reply::optional));
         } else {
-            TRY(prompt_assignment(request.bmcs, node.name, "Address of the BMC of " + node.name));
+            TRY(prompt_assignment(request.bmcs, node.name, "Address of the BMC of " + node.name,
+                                  request.bmc.user.empty() ? Reply::required : Reply::optional));
         }
     }
     return {};
@@ -79,14 +86,14 @@ Status prompt_credentials(deploy::InitRequest& request) {
         ((pdus && request.snmp.version == "3") || (bmcs && request.bmc.user.empty()))) {
         request.snmp.user = TRY(prompt_line("User name on the fence devices"));
     }
-    if (request.snmp.secret_file.empty() && (pdus || request.bmc.secret_file.empty())) {
+    if (request.snmp.secret_file.empty() && (pdus || (bmcs && request.bmc.secret_file.empty()))) {
         request.snmp.secret_file =
             TRY(prompt_line("Path of the file that contains their password"));
     }
     return {};
 }
 
-Status prompt_for_missing(deploy::InitRequest& request) {
+Status prompt_for_missing(operations::InitRequest& request) {
     while (request.sites.size() < 2) {
         const std::string site = TRY(prompt_line(
             fmt::format("Name of the {} site", request.sites.empty() ? "first" : "second")));
@@ -165,7 +172,8 @@ void add_init_command(Command& root) {
            {"1", "2c", "3"});
     option("--snmp-auth", "PROTOCOL", request.snmp.auth, "SNMPv3 authentication protocol");
     option("--snmp-priv", "PROTOCOL", request.snmp.priv, "SNMPv3 privacy protocol");
-    option("--bmc", "HOST=ADDRESS", request.bmcs, "The BMC of a host");
+    option("--bmc", "HOST=ADDRESS", request.bmcs,
+           "The BMC of a host; with --bmc-user and --bmc-secret-file, init asks the hosts");
     option("--bmc-type", "TYPE", request.bmc.type, "Protocol of the BMCs", {"ipmi", "redfish"});
     option("--bmc-user", "USER", request.bmc.user, "User name on the BMCs; default: --fence-user");
     option("--bmc-secret-file", "FILE", request.bmc.secret_file,
@@ -174,6 +182,10 @@ void add_init_command(Command& root) {
                             "Do not verify the certificates of Redfish BMCs"});
     option("--witness", "HOST", request.witness,
            "Debian host at a third site for etcd; selects the policy arbitrated");
+    init.options.push_back({"--software-watchdog", &request.software_watchdog,
+                            "Accept a software watchdog as a host's only fencing"});
+    init.options.push_back({"--single-link", &request.single_link,
+                            "Accept one Corosync link for hosts that rely on their watchdog"});
     option("--cluster", "NAME", request.cluster, "Name of the cluster");
     option("--cluster-network", "CIDR", request.cluster_networks,
            "A network for Corosync; default: that of the host names, then the storage network");

@@ -137,9 +137,10 @@ Status add_requested_power(site::Topology& topology, const InitRequest& request)
             bmc.address = address;
             node.bmc = bmc;
         }
-        if (node.cannot_be_fenced()) {
+        if (node.cannot_be_fenced() && !request.fencing_optional) {
             return bad_option(
-                "{0} has no fence device: add --outlet {0}=OUTLET,... or --bmc {0}=ADDRESS",
+                "{0} has no fence device: add --outlet {0}=OUTLET,... or --bmc {0}=ADDRESS, or "
+                "--witness HOST to rely on its watchdog",
                 node.name);
         }
     }

@@ -20,6 +20,7 @@ struct InitRequest {
     site::Bmc bmc{}; ///< without an address; user and password default to those of SNMP
     std::vector<std::string> portal_networks{}; ///< "CIDR,..." for each fabric, instead of LUN_IPS
     std::int64_t link_mbit = 0;                 ///< between the sites; 0: unknown
+    bool fencing_optional = false; ///< the caller finds a device for the hosts that have none
 };
 
 /// The sites and their hosts, and nothing else. Errors: invalid_config.

@@ -11,6 +11,9 @@ struct InitRequest : deploy::InitRequest {
     std::string witness{}; ///< a host for etcd
     bool thick = false;    ///< use the volume groups without thin pools
     bool no_ssh_trust = false;
+    // Accepted weaknesses of hosts that have only their watchdog for fencing.
+    bool software_watchdog = false;
+    bool single_link = false;
 
     [[nodiscard]] static bool resumable() { return false; }
 };
@@ -20,8 +23,16 @@ Result<Locks> locks(Environment& env, const InitRequest& request);
 struct DeployRequest {
     std::vector<std::string> use_disks{}; ///< NODE:DEVICE of disks that may be erased
     bool test_fencing = false;
+    std::vector<std::string> test_only{}; ///< NODE or NODE:KIND; implies TEST_FENCING
 };
 Result<Plan> plan(Environment& env, const DeployRequest& request);
+
+/// Changes a running cluster from "keep-home" to "arbitrated".
+struct AddWitnessRequest {
+    std::string host{}; ///< for etcd; "": the topology already has the policy and the witness
+    bool software_watchdog = false;
+};
+Result<Plan> plan(Environment& env, const AddWitnessRequest& request);
 
 struct SyncRequest {
     bool force = false; ///< also replace files with changes that this node lacks

@@ -20,7 +20,11 @@ struct Visit {
     std::vector<Step> work{};
     /// Run after WORK, with the node's mirrors stopped. It must make the node boot again.
     std::optional<Step> reboot{};
+    /// Also run with its mirrors stopped. Each may take the node out of the cluster for a while.
+    std::vector<Step> outages{};
 };
+
+Result<std::string> boot_id_of(Environment& env, const std::string& node);
 
 /// For each visit: wait for full redundancy, drain, work, reboot, undrain. Ends with another wait.
 /// Planning does not read the cluster. A resumed run skips the completed steps.

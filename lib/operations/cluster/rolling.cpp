@@ -125,17 +125,8 @@ struct NodeVisit {
 
     [[nodiscard]] std::string boot_key() const { return visited_key(node) + " boot ID"; }
 
-    [[nodiscard]] Result<std::string> boot_id() const {
-        const std::string id = TRY(env.remote.run_ok(
-            node, {{"cat", "/proc/sys/kernel/random/boot_id"}, {}, Milliseconds(10'000)}));
-        if (trim(id).empty()) {
-            return fail(ErrorKind::protocol, node + ": cannot read the boot ID");
-        }
-        return std::string(trim(id));
-    }
-
     [[nodiscard]] Status reboot(const std::function<Status()>& start) const {
-        Result<std::string> now = boot_id();
+        Result<std::string> now = boot_id_of(env, node);
         if (env.checkpoint.get(boot_key()).empty()) {
             TRY(now.and_then(
                 [&](const std::string& id) { return env.checkpoint.save(boot_key(), id); }));
@@ -147,7 +138,7 @@ struct NodeVisit {
             return fail(started.error()); // any other error may be the node going down
         }
         if (poll_until(env.clock, env.deadline(timeout), rolling_poll_interval, [&] {
-                now = boot_id();
+                now = boot_id_of(env, node);
                 return now && *now != before;
             })) {
             return {};
@@ -185,19 +176,31 @@ struct NodeVisit {
     }
 };
 
+bool takes_node_down(const Visit& visit) {
+    return visit.reboot || !visit.outages.empty();
+}
+
 std::vector<Step> steps_while_drained(const NodeVisit& on, Visit visit) {
     std::vector<Step> steps = std::move(visit.work);
     for (Step& step : steps) {
         step.once = true;
     }
     const site::Node& node = *on.topology->node(on.node);
-    if (visit.reboot) {
-        if (node.storage) {
-            steps.push_back(on.service_step("stop its mirrors", Service::none));
-            for (const std::string& sentence : site::single_copies(*on.topology, {on.node})) {
-                steps.back().details.push_back(sentence + ".");
-            }
+    if (takes_node_down(visit) && node.storage) {
+        steps.push_back(on.service_step("stop its mirrors", Service::none));
+        for (const std::string& sentence : site::single_copies(*on.topology, {on.node})) {
+            steps.back().details.push_back(sentence + ".");
         }
+    }
+    for (Step& step : visit.outages) {
+        step.once = true;
+        step.run = [on, remote = node.remote, work = step.run]() -> Status {
+            TRY(remote ? Status() : on.wait_until_member());
+            return on.check_votes().and_then(work);
+        };
+        steps.push_back(std::move(step));
+    }
+    if (visit.reboot) {
         visit.reboot->run = [on, start = visit.reboot->run] { return on.reboot(start); };
         steps.push_back(*std::move(visit.reboot));
     }
@@ -221,6 +224,15 @@ std::vector<Step> steps_while_drained(const NodeVisit& on, Visit visit) {
 }
 
 } // namespace
+
+Result<std::string> boot_id_of(Environment& env, const std::string& node) {
+    const std::string id = TRY(env.remote.run_ok(
+        node, {{"cat", "/proc/sys/kernel/random/boot_id"}, {}, Milliseconds(10'000)}));
+    if (trim(id).empty()) {
+        return fail(ErrorKind::protocol, node + ": cannot read the boot ID");
+    }
+    return std::string(trim(id));
+}
 
 Status wait_for_redundancy(Environment& env, const site::Topology& topology, Milliseconds timeout,
                            const std::string& leaving) {
@@ -270,7 +282,7 @@ Plan plan_rolling(Environment& env, const site::Topology& topology, std::vector<
             continue;
         }
         const NodeVisit on{env, shared, visit.node, timeout};
-        const auto is_dispensable = [on, reboots = visit.reboot.has_value()] {
+        const auto is_dispensable = [on, reboots = takes_node_down(visit)] {
             return on.wait_until_dispensable().and_then(
                 [&] { return reboots ? on.check_votes() : Status(); });
         };

@@ -1,5 +1,7 @@
 // `deploy`: from hosts with the packages to a running cluster. Each run probes the hosts and plans
 // only what is missing.
+#include "lib/operations/fencing/device_tests.hpp"
+#include "lib/operations/fencing/watchdogs.hpp"
 #include "lib/operations/provision/stages.hpp"
 #include "lib/operations/provision/vm_media.hpp"
 #include "lib/operations/storage/host_setup.hpp"
@@ -13,7 +15,6 @@
 #include <twinsite/operations/input_checks.hpp>
 #include <twinsite/operations/inspection.hpp>
 #include <twinsite/operations/live.hpp>
-#include <twinsite/operations/rolling.hpp>
 #include <twinsite/operations/witness_setup.hpp>
 #include <twinsite/site/check.hpp>
 
@@ -151,6 +152,7 @@ private:
         add(deploy::check_requirements(complete, reports, domains));
         add(setup_.checks);
         add(check_firewalls());
+        add(check_watchdogs(env_, topology_, reports));
         if (how_.addition) {
             std::erase_if(checks,
                           [](const auto& each) { return each.verdict == deploy::Verdict::fine; });
@@ -352,26 +354,6 @@ Status verify_service(Environment& env, const site::Topology& topology) {
     return {};
 }
 
-/// A node that rejoins has lost its power and regained it.
-Plan plan_fencing_test(Environment& env, const site::Topology& topology) {
-    std::vector<Visit> visits;
-    for (const site::Node& node : present_nodes(env, topology.nodes)) {
-        if (node.name != env.node) {
-            Plan fence;
-            add_commands(fence, env,
-                         {{env.node,
-                           "power-cycle " + node.name,
-                           {{"stonith_admin", "--reboot", node.name, "--timeout", "120"},
-                            {},
-                            formation_timeout}}},
-                         Effect::destructive);
-            visits.push_back({.node = node.name, .reboot = fence.steps.front()});
-        }
-    }
-    return plan_rolling(env, topology, std::move(visits),
-                        env.options.wait.value_or(std::chrono::minutes(15)));
-}
-
 } // namespace
 
 Result<NodesPlan> plan_nodes(Environment& env, const EditedTopology& target, const Rollout& how) {
@@ -440,12 +422,15 @@ Result<Plan> plan_rollout(Environment& env, const Rollout& how) {
 Result<Plan> plan(Environment& env, const DeployRequest& request) {
     const site::Topology topology = TRY(load_topology(env));
     await_reachable_nodes(env, topology);
-    const Plan tests = request.test_fencing ? plan_fencing_test(env, topology) : Plan();
+    const Plan tests = TRY(request.test_fencing || !request.test_only.empty()
+                               ? plan_fencing_tests(env, topology, request.test_only)
+                               : Plan());
     Plan result = TRY(plan_rollout(env, {.use_disks = request.use_disks, .tests = tests}));
-    if (request.test_fencing) {
-        result.summary = fmt::format("Every node except {0} was fenced once and rejoined. To test "
-                                     "this node, run on another one: stonith_admin --reboot {0}",
-                                     env.node);
+    if (request.test_fencing && request.test_only.empty()) {
+        result.summary =
+            fmt::format("Every node except {0} was fenced once by each device, and rejoined. To "
+                        "test this node, run on another one: twinsite deploy --yes --test-only {0}",
+                        env.node);
     }
     return result;
 }

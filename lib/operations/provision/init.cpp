@@ -1,4 +1,6 @@
 // `init`: a first topology from a few options and what the hosts report.
+#include "lib/operations/fencing/discovery.hpp"
+
 #include <twinsite/base/file.hpp>
 #include <twinsite/base/table.hpp>
 #include <twinsite/base/text.hpp>
@@ -30,18 +32,29 @@ Error topology_exists(const std::string& path) {
         fmt::format("{} already exists: remove it, or choose another file with --topology", path)};
 }
 
-Result<site::Topology> topology_from_options(InitRequest request) {
+InitRequest with_absolute_paths(InitRequest request) {
     for (std::string* file : {&request.snmp.secret_file, &request.bmc.secret_file}) {
         if (!file->empty()) {
             *file = std::filesystem::absolute(*file).lexically_normal().string();
         }
     }
-    site::Topology topology = TRY(deploy::requested_topology(request));
+    return request;
+}
+
+Status check_fencing_secrets(const site::Topology& topology) {
     for (const std::string& file : deploy::fencing_secrets(topology)) {
         if (const auto secret = read_secret_file(file); !secret) {
             return fail(secret.error().in("the fence password must be in a file with mode 0600"));
         }
     }
+    return {};
+}
+
+Result<site::Topology> topology_from_options(InitRequest request) {
+    request.fencing_optional =
+        !request.witness.empty() || (!request.bmc.user.empty() && !request.bmc.secret_file.empty());
+    site::Topology topology = TRY(deploy::requested_topology(request));
+    TRY(check_fencing_secrets(topology));
     return topology;
 }
 
@@ -178,20 +191,15 @@ void report_idle_storage(Environment& env, const site::Topology& topology,
     }
 }
 
-} // namespace
+struct Draft {
+    site::Topology topology;
+    deploy::Reports reports;
+};
 
-Result<Locks> locks(Environment& /*env*/, const InitRequest& /*request*/) {
-    return Locks{Locks::Mode::none};
-}
-
-Result<Plan> plan(Environment& env, const InitRequest& request) {
-    const std::string& path = env.topology_file;
-    if (std::error_code ignored; !env.options.dry_run && std::filesystem::exists(path, ignored)) {
-        return fail(topology_exists(path));
-    }
+Result<Draft> draft_topology(Environment& env, const InitRequest& request) {
     const auto hosts = TRY(or_bad_request(topology_from_options(request)));
     const auto requested = TRY(with_witness(env, hosts, request.witness));
-    const auto reports = TRY(probe_new_hosts(env, requested));
+    auto reports = TRY(probe_new_hosts(env, requested));
     auto topology =
         deploy::complete_topology(requested, reports, resolve_host_names(env, requested),
                                   request.cluster_networks, request.portal_networks);
@@ -199,6 +207,8 @@ Result<Plan> plan(Environment& env, const InitRequest& request) {
         const Error& error = topology.error();
         return error.kind == ErrorKind::invalid_config ? bad_request(error) : fail(error);
     }
+    TRY(discover_fence_devices(env, request, *topology));
+    TRY(or_bad_request(check_fencing_secrets(*topology)));
     if (request.portal_networks.empty() &&
         site::capabilities_of(topology->luns.front()).several_paths) {
         env.reporter.warning(
@@ -210,7 +220,22 @@ Result<Plan> plan(Environment& env, const InitRequest& request) {
         topology = deploy::with_thin_pools(*std::move(topology), reports);
     }
     topology->policy.ssh_trust = !request.no_ssh_trust;
-    Json document = Json::parse(config::to_text(*topology));
+    return Draft{*std::move(topology), std::move(reports)};
+}
+
+} // namespace
+
+Result<Locks> locks(Environment& /*env*/, const InitRequest& /*request*/) {
+    return Locks{Locks::Mode::none};
+}
+
+Result<Plan> plan(Environment& env, const InitRequest& request) {
+    const std::string& path = env.topology_file;
+    if (std::error_code ignored; !env.options.dry_run && std::filesystem::exists(path, ignored)) {
+        return fail(topology_exists(path));
+    }
+    const auto [topology, reports] = TRY(draft_topology(env, with_absolute_paths(request)));
+    Json document = Json::parse(config::to_text(topology));
     document.erase("corosync"); // only defaults
     const std::string text = compact_json(document);
     const auto findings = TRY(or_bad_request(validate_new_topology(text)));
@@ -221,7 +246,7 @@ Result<Plan> plan(Environment& env, const InitRequest& request) {
         env.reporter.result("findings", to_json(findings));
         env.reporter.note(text);
     } else {
-        report_new_hosts(env, *topology, reports);
+        report_new_hosts(env, topology, reports);
         env.reporter.findings(findings);
     }
     const auto write = [&env, path, text] {
@@ -233,7 +258,8 @@ Result<Plan> plan(Environment& env, const InitRequest& request) {
                   .name = "write the topology",
                   .run = write,
                   .quiet = env.options.dry_run}},
-                fmt::format("Wrote {}. Next, run \"twinsite deploy\".", path)};
+                fmt::format("{}Wrote {}. Next, run \"twinsite deploy\".",
+                            describe_resilience(topology), path)};
 }
 
 } // namespace twinsite::operations

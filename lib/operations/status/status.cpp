@@ -1,4 +1,5 @@
 #include "lib/operations/core/takeover.hpp"
+#include "lib/operations/fencing/test_results.hpp"
 #include "lib/operations/status/survey.hpp"
 #include "lib/operations/vms/lease.hpp"
 #include "lib/operations/vms/migration_states.hpp"
@@ -397,6 +398,10 @@ Result<StatusReport> read_status(Environment& env, const site::Topology& topolog
         std::ranges::move(compared.findings, std::back_inserter(report.findings));
         report.not_compared = std::move(compared.left_out);
         add_single_port_findings(topology, snapshot.state, report);
+        if (env.cluster.acts() && topology.node(env.node) != nullptr) {
+            std::ranges::move(check_fencing_tests(env, topology, report.not_compared),
+                              std::back_inserter(report.findings));
+        }
     }
     if (!paths) {
         report.not_compared.push_back("storage paths not checked: " + paths.error().message);

@@ -184,10 +184,11 @@ void check_fencing_history(const Topology& topology, const Xml& cib,
             if (!answered.contains(id)) {
                 findings.push_back(
                     {"fencing-untested", Severity::warning, id,
-                     fmt::format("{} used by {} has never responded to this cluster: it is unknown "
-                                 "whether {} can be fenced",
-                                 what, id, node.name),
-                     fmt::format("Drain the node, then test it with \"stonith_admin --reboot {}\".",
+                     fmt::format(
+                         "{} used by {} has not responded since the cluster started: it is unknown "
+                         "whether {} can be fenced",
+                         what, id, node.name),
+                     fmt::format("On another node, run \"twinsite deploy --yes --test-only {}\".",
                                  node.name)});
             }
         };

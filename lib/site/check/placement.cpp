@@ -85,11 +85,28 @@ void check_network(const Topology& topology, const Node& node, const std::string
     }
 }
 
+void check_links(const Node& node, std::vector<Finding>& findings) {
+    if (node.cluster_addresses.size() < 2) {
+        findings.push_back(
+            {"single-corosync-link", Severity::warning,
+             fmt::format("/nodes/{}/addresses/cluster", node.name),
+             fmt::format("{} relies on self-fencing and has a single Corosync link: if that "
+                         "network fails and the witness is behind it, the node resets",
+                         node.name),
+             "Add an address in a second network to every node."});
+    }
+}
+
 /// node-without-power, node-power-shared-only-with-other-site, bmc-without-pdu,
-/// bmc-on-cluster-network.
+/// bmc-on-cluster-network, single-corosync-link.
 void check_power(const Topology& topology, std::vector<Finding>& findings) {
     for (const Node& node : topology.nodes) {
         const std::string path = fmt::format("/nodes/{}/power", node.name);
+        if (node.cannot_be_fenced() && topology.policy.isolation == Isolation::arbitrated &&
+            !node.watchdog.empty()) {
+            check_links(node, findings);
+            continue;
+        }
         if (node.cannot_be_fenced()) {
             findings.push_back({"node-without-power", Severity::error, path,
                                 fmt::format("{} has no power outlet, so it cannot be fenced: if it "
@@ -302,8 +319,8 @@ void check_policy(const Topology& topology, std::vector<Finding>& findings) {
                      topology.members().size() == 2
                          ? "nothing fails over automatically between two hosts: every host failure"
                          : "site failover"),
-                 "For automatic site failover, choose the isolation policy "
-                 "\"majority\" or \"arbitrated\", with a witness and watchdogs."});
+                 "For automatic site failover, run \"twinsite witness add HOST\" once the cluster "
+                 "is running, or choose the isolation policy \"majority\" or \"arbitrated\"."});
             check_converged(topology, findings);
         }
         return;

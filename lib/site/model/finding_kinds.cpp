@@ -25,8 +25,12 @@ constexpr auto kinds = std::to_array<FindingKind>({
      "may reuse its own address.",
      "Make each value unique."},
     {"node-without-power", file, "A node cannot be fenced",
-     "It has no outlets, so its resources stay down if it fails.",
+     "It has no outlets or BMC, so its resources stay down if it fails. A watchdog suffices only "
+     "under \"arbitrated\".",
      "List all its outlets under \"power\"."},
+    {"single-corosync-link", file, "A node that relies on its watchdog has one Corosync link",
+     "If that network fails and the witness is behind it, the node resets.",
+     "Add an address in a second network to every node."},
     {"bmc-without-pdu", file, "A node cannot be fenced after a power loss",
      "Its BMC loses power too, so its VMs and LUNs stay down.",
      "List its outlets under \"power\", or use a policy with watchdogs. After a verified power "
@@ -137,7 +141,8 @@ constexpr auto kinds = std::to_array<FindingKind>({
      "timeout. Otherwise a network partition can leave VMs stopped or running twice.",
      "Add what is missing, or choose another policy."},
     {"watchdog-unarmed", cluster, "A node has not reported an armed watchdog",
-     "Under \"arbitrated\", only such a node is presumed dead after a time. Its device is failing, "
+     "Under \"arbitrated\", only such a node is presumed dead after a time. Its device is failing "
+     "or too slow, "
      "Pacemaker has left resources running, or its arbiter is of an earlier release.",
      "Repair the device, start Pacemaker, or restart twinsite-arbiter."},
     {"sites-apart", cluster, "Network partition between the sites",
@@ -403,8 +408,19 @@ constexpr auto kinds = std::to_array<FindingKind>({
     {"fencing-disabled", cluster, "Fencing is disabled",
      "A failed node's resources may run twice or stay down.",
      "Set the reported property (stonith-enabled or startup-fencing) to true."},
-    {"fencing-untested", cluster, "A fence device has never responded", "Fencing may fail.",
-     "Drain a node and run \"stonith_admin --reboot NODE\"."},
+    {"fencing-untested", cluster, "A fence device is untested",
+     "It has not responded since the cluster started, or no test has reset the node with the "
+     "present wiring or driver.",
+     "On another node, run \"twinsite deploy --yes --test-only NODE\"."},
+    {"watchdog-software", cluster, "A node has a software watchdog",
+     "It is softdog, or sysfs does not identify it. A node whose kernel hangs may not be reset, "
+     "and may continue after its VMs have restarted elsewhere.",
+     "Load the driver of a hardware watchdog, set the node's \"watchdog\" to it, and reboot the "
+     "node."},
+    {"watchdog-too-slow", cluster, "A watchdog resets its node too late",
+     "In a test, it took longer than the timeouts assume. Under \"arbitrated\", the node is "
+     "therefore never presumed dead. Under \"majority\", its VMs could run twice.",
+     "Set the node's \"watchdog\" to another device, reboot the node, and test it again."},
     {"vm-disk-busy", cluster, "A disk move or restore is unfinished",
      "The VM cannot start until the valid data is determined.",
      "If the reported command was interrupted, run it again."},

@@ -72,7 +72,7 @@ TEST_F(TwoNewHosts, previews_show_every_node_and_refuse_shell_syntax) {
     )sh");
     EXPECT_THAT(output, HasSubstr("pass its path\nmaintain: 2"));
     EXPECT_THAT(output, HasSubstr("b$ write /etc/pki/qemu/server-key.pem"));
-    EXPECT_THAT(output, HasSubstr("a$ stonith_admin --reboot b"));
+    EXPECT_THAT(output, HasSubstr("a runs the agent of fence_b"));
 }
 
 TEST_F(TwoNewHosts, a_slow_node_does_not_make_the_others_clocks_seem_wrong) {

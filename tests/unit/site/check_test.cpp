@@ -134,6 +134,11 @@ TEST(Check, node_without_power) {
     EXPECT_FALSE(found(topology, "node-without-power"));
     topology.nodes[1].power.clear();
     EXPECT_TRUE(found(topology, "node-without-power", "/nodes/rz1-b/power"));
+    topology.nodes[1].watchdog = "/dev/watchdog";
+    topology.policy.isolation = Isolation::majority;
+    EXPECT_TRUE(found(topology, "node-without-power"));
+    topology.policy.isolation = Isolation::arbitrated;
+    EXPECT_FALSE(found(topology, "node-without-power"));
 }
 
 TEST(Check, node_power_shared_only_with_other_site) {
