@@ -37,8 +37,12 @@ constexpr auto help_entries = std::to_array<HelpEntry>({
      "        --outlet rz2-a=1,2 --outlet rz2-b=3,4 \\\n"
      "        --fence-user fencer --fence-secret-file /root/pdu.secret \\\n"
      "        --lun-ip rz1=10.77.2.101 --lun-ip rz2=10.77.2.102"},
+    {task_setup, "init",
+     "--site rz1=rz1-a --site rz2=rz2-a --witness witness.example.com \\\n"
+     "        --lun-ip rz1=10.77.2.101 --lun-ip rz2=10.77.2.102"},
     {task_setup, "import", "--site rz1=rz1-a,rz1-b --site rz2=rz2-a,rz2-b"},
     {task_setup, "deploy", "--yes"},
+    {task_setup, "witness add", "witness.example.com --yes"},
     {task_setup, "alert test", "--all-nodes"},
     {task_inspect, "status", "--nodes"},
     {task_inspect, "history", "--since 12h"},

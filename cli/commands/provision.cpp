@@ -268,9 +268,23 @@ void add_provision_commands(Command& root) {
     add_init_command(root);
     Command& deploy = root.command("deploy", "Set up and start the cluster on all nodes over ssh");
     auto& request = deploy.runs<operations::DeployRequest>();
-    deploy.options = {use_disk_option(request.use_disks),
-                      {"--test-fencing", &request.test_fencing,
-                       "Afterwards, drain and power-cycle each node except this one"}};
+    deploy.options = {
+        use_disk_option(request.use_disks),
+        {"--test-fencing", &request.test_fencing,
+         "Afterwards, drain each node except this one, and reset it with each device"},
+        {"--test-only", &request.test_only,
+         "Test only this node, or only its pdu, bmc or watchdog; may be repeated", false,
+         "NODE[:KIND]"}};
+
+    Command& witness = root.command("witness", "Add a witness for automatic site failover")
+                           .command("add", "Give a running keep-home cluster a witness");
+    auto& addition = witness.runs<operations::AddWitnessRequest>({.restarts = true});
+    witness.options = {{"HOST", &addition.host,
+                        "Debian host at a third site; omit it if the topology names an etcd"},
+                       {.names = "--software-watchdog",
+                        .target = &addition.software_watchdog,
+                        .help = "Accept nodes without a hardware watchdog",
+                        .incidental = true}};
 
     Command& sync =
         root.command("sync", "Copy this node's configuration to all others and reload it");

@@ -1,6 +1,6 @@
-#include "tests/unit/operations/fake_hosts.hpp"
+#include "tests/unit/operations/provisioning.hpp"
 
-#include <twinsite/operations/provision.hpp>
+#include <twinsite/site/absence.hpp>
 
 #include <gmock/gmock.h>
 
@@ -35,6 +35,58 @@ TEST(InitWithWitness, selects_arbitrated_only_for_a_third_host_that_resolves) {
     EXPECT_EQ(topology.policy.isolation, site::Isolation::arbitrated);
     EXPECT_EQ(topology.arbitration.host, "third");
     EXPECT_THAT(topology.arbitration.urls, ::testing::ElementsAre("https://[2001:db8::9]:2379"));
+}
+
+class GainingWitness : public Provisioning {
+protected:
+    GainingWitness() {
+        hosts->nodes.on_request = [usual = hosts->nodes.on_request](const std::string& node,
+                                                                    const deploy::Errand& errand) {
+            auto answer = usual(node, errand);
+            if (errand.run && errand.run->argv[0].ends_with("twinsite-watchdog")) {
+                answer->output.out = "/dev/watchdog\twdat_wdt\t-\t-\n";
+            }
+            return answer;
+        };
+        edit(hosts, in_sequence({setting({"witness", "etcd"}, R"(["http://192.0.2.9:2379"])"),
+                                 setting({"policy", "isolation"}, R"("arbitrated")")}));
+    }
+
+    Hosts hosts = running();
+};
+
+TEST_F(GainingWitness, fences_by_time_only_when_all_nodes_are_armed) {
+    hosts->cluster.votes = site::Quorum{.voters = {{1, true, true}, {2, true, false}}};
+    EXPECT_THAT(execute(hosts, AddWitnessRequest()), ::testing::HasSubstr("the witness's vote"));
+    const auto starts = [&](const char* unit) {
+        return std::ranges::count_if(hosts->nodes.log, [&](const std::string& line) {
+            return line.find("systemctl start") != std::string::npos && line.ends_with(unit);
+        });
+    };
+    EXPECT_EQ(starts("twinsite-arbiter"), 4);
+    EXPECT_EQ(starts("twinsite-watchdog"), 0);
+    hosts->cluster.votes->voters.back().has_vote = true;
+    EXPECT_THAT(execute(hosts, AddWitnessRequest()), ::testing::HasSubstr("is not present"));
+    EXPECT_EQ(starts("twinsite-watchdog"), 4);
+    const std::string cib = site::to_text(hosts->cluster.cib);
+    EXPECT_THAT(cib, ::testing::HasSubstr("twinsite-level-h1-power"));
+    EXPECT_THAT(cib, ::testing::Not(::testing::HasSubstr("twinsite-level-h1-time")));
+}
+
+TEST_F(GainingWitness, needs_every_node) {
+    hosts->cluster.state.nodes.back().online = false;
+    EXPECT_THAT(execute(hosts, AddWitnessRequest()), ::testing::HasSubstr("h4 is offline"));
+    EXPECT_FALSE(site::is_arbitrated(hosts->cluster.cib));
+}
+
+TEST_F(GainingWitness, arbiters_restart_before_corosync_gets_other_times) {
+    execute(hosts, AddWitnessRequest());
+    edit(hosts, setting({"corosync", "token_ms"}, "4000"));
+    hosts->nodes.log.clear();
+    ASSERT_EQ(execute(hosts, SyncRequest()), "");
+    const auto& log = hosts->nodes.log;
+    EXPECT_LT(std::ranges::find(log, "h4$ systemctl try-restart twinsite-arbiter"),
+              std::ranges::find(log, "h1$ corosync-cfgtool -R"));
 }
 
 } // namespace
