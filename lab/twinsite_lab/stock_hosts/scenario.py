@@ -4,14 +4,10 @@ import argparse
 import json
 import os
 import re
-import tempfile
-import time
-from collections.abc import Callable
-from pathlib import Path
 
-from .. import instances
+from .. import stepwise
 from ..features.lab import Lab, require
-from ..layout import CACHE, SOURCE, LabError, current
+from ..layout import SOURCE, current
 from ..qemu import emulator
 from ..quick_start import image
 from ..quick_start.hosts import Hosts
@@ -27,20 +23,7 @@ EXPLAINED_DENIALS = (
 
 def add_options(command: argparse.ArgumentParser) -> None:
     command.add_argument("--suite", default=os.environ.get("TWINSITE_SUITE"), help="Debian release of the hosts, as for up")
-    command.add_argument("--step", action="append", choices=[step.__name__ for step in STEPS], help="may be repeated")
-    command.add_argument("--keep", action="store_true", help="leave the lab running afterwards")
-    command.add_argument("--reuse", action="store_true", help="use the lab that was kept, after restoring its power and links")
-    command.add_argument("--logs", type=Path, default=CACHE / "failed-stock-hosts", help="directory for the logs of failures")
-
-
-def boot(arguments: argparse.Namespace, lab_command: Callable[[list[str]], None]) -> None:
-    machines = json.loads((SOURCE / "config/stock-hosts.json").read_text())
-    machines["nodes"] = {name: machines["nodes"][name] for name in HOSTS}
-    options = [f"--{name}={getattr(arguments, name)}" for name in ("build", "packages", "suite") if getattr(arguments, name)]
-    with tempfile.NamedTemporaryFile("w") as layout:
-        print(json.dumps(machines), file=layout, flush=True)
-        lab_command(["up", "--qemu", "--full", f"--topology={layout.name}", f"--owner={0 if arguments.keep else os.getpid()}",
-                     *options])
+    stepwise.add_options(command, "stock-hosts", STEPS)
 
 
 def unexplained_denials(log: str) -> list[str]:
@@ -48,30 +31,19 @@ def unexplained_denials(log: str) -> list[str]:
             if 'apparmor="DENIED"' in line and not any(re.search(pattern, line) for pattern in EXPLAINED_DENIALS)]
 
 
-def run(arguments: argparse.Namespace, lab_command: Callable[[list[str]], None]) -> None:
+def apparmor(lab: Lab) -> None:
+    for node in lab.layout.nodes.values():
+        log = lab.output("journalctl --output=cat _TRANSPORT=audit + _TRANSPORT=kernel", node)
+        require('operation="profile_load"' in log, f"the journal of {node.name} lacks AppArmor's messages")
+        require(not unexplained_denials(log), f"AppArmor on {node.name}: " + "\n".join(unexplained_denials(log)[:20]))
+
+
+def run(arguments: argparse.Namespace, lab_command: stepwise.LabCommand) -> None:
     guest = image.ensure()
     emulator.with_nested_guests()
-    began = time.monotonic()
     if not arguments.reuse:
-        boot(arguments, lab_command)
+        machines = json.loads((SOURCE / "config/stock-hosts.json").read_text())
+        machines["nodes"] = {name: machines["nodes"][name] for name in HOSTS}
+        stepwise.boot(arguments, lab_command, machines, "--qemu", "--full")
     lab = Lab(Hosts(current(), Page("")), guest)
-    try:
-        lab.reconnect()
-        for step in STEPS:
-            if step.__name__ in (arguments.step or [step.__name__]):
-                print(f"\n== {step.__name__}", flush=True)
-                started = time.monotonic()
-                step(lab)
-                instances.require_single(lab.layout)
-                print(f"\n== {step.__name__}: passed in {time.monotonic() - started:.0f} s", flush=True)
-        for node in lab.layout.nodes.values():
-            log = lab.output("journalctl --output=cat _TRANSPORT=audit + _TRANSPORT=kernel", node)
-            require('operation="profile_load"' in log, f"the journal of {node.name} lacks AppArmor's messages")
-            require(not unexplained_denials(log), f"AppArmor on {node.name}: " + "\n".join(unexplained_denials(log)[:20]))
-        print(f"\nPassed in {time.monotonic() - began:.0f} s, without an unexplained AppArmor denial.", flush=True)
-    except LabError as error:
-        lab.hosts.keep_logs(arguments.logs)
-        raise LabError(f"{error}\nthe hosts' logs are in {arguments.logs}") from None
-    finally:
-        if not (arguments.reuse or arguments.keep):
-            lab_command(["down"])
+    stepwise.play(arguments, lab_command, lab, [Lab.reconnect, *stepwise.selected(arguments, STEPS), apparmor])

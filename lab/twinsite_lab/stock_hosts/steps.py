@@ -61,6 +61,21 @@ def deploy(lab: Lab) -> None:
     lab.hosts.run(documented(QUICK_START, "twinsite deploy"))
 
 
+def watchdogs(lab: Lab) -> None:
+    """q35's iTCO resets only when its timer expires for the second time."""
+    def test(driver: str, status: int) -> str:
+        lab.run(f"jq '.nodes[\"rz2-a\"].watchdog = \"/dev/twinsite-watchdog/{driver}\"' {TOPOLOGY} >edited && "
+                f"cat edited >{TOPOLOGY}")
+        return lab.run("twinsite deploy --yes --test-only rz2-a:watchdog", status=status)
+
+    lab.repair()
+    require("but the timeouts allow" in test("iTCO_wdt", 1), "a slow watchdog was not refused")
+    lab.wait_for_nodes()
+    lab.run("twinsite undrain node rz2-a --yes")
+    require("reset rz2-a after" in test("i6300ESB_timer", 0), "the test does not report the time")
+    lab.run("/usr/libexec/twinsite/twinsite-watchdog list", lab.node("rz2-a"))
+
+
 def small_guests(lab: Lab, title: str, action: Callable[[], None], restarted: Collection[str] = ()) -> None:
     counters = [Counter(lab, name) for name in SMALL_GUESTS]
     boots = [each.boots() for each in counters]
@@ -189,4 +204,4 @@ def cold_start(lab: Lab) -> None:
         require("md12" not in lab.run("modprobe md_mod && cat /proc/mdstat", node), f"{node.name} has assembled the guest's RAID")
 
 
-STEPS = (hosts, deploy, storage_kinds, quick_start, backup, abandoned_writes, reboot, cold_start)
+STEPS = (hosts, deploy, watchdogs, storage_kinds, quick_start, backup, abandoned_writes, reboot, cold_start)

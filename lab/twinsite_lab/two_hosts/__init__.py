@@ -1,1 +1,1 @@
-"""Two hosts and a witness that depend on self-fencing, because no PDU responds."""
+"""Two hosts and a witness: a new cluster without PDUs, and a running one that gains its witness."""

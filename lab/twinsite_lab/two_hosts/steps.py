@@ -1,17 +1,17 @@
-"""The steps, in order. Each host has a LUN and a guest."""
+"""The quick start's two hosts without PDUs. PostgreSQL runs in the first site, and a counting guest in the second."""
 
 import contextlib
-import re
 import time
-from collections.abc import Collection, Iterator
+from collections.abc import Callable, Collection, Iterator
 
-from .. import instances, network, pdu, power, witness
+from .. import network, power, witness
 from ..features.counter import Counter
-from ..features.lab import RECOVERY, Lab, documented, once, require, wait_for
+from ..features.lab import RECOVERY, VM, Lab, documented, once, require, wait_for
+from ..layout import current
 from ..life_cycle import cluster
+from .events import COUNTER, FIRST, SECOND, edit_topology, expecting
 
-FIRST, SECOND = "rz1-a", "rz2-a"
-GUESTS = {"web": "rz1/web", "db": "rz2/db"}
+QUICK_START = "quick-start.md"
 NEW_WITNESS = "10.77.1.8"
 PRESUMED_DEAD = 45  # seconds; more than an armed host gets
 # The same machine, with an empty disk and a new address.
@@ -32,34 +32,32 @@ crm_resource --wait
 crm_resource --resource stuck --meta --set-parameter target-role --parameter-value Stopped"""
 
 
+def play(lab: Lab, title: str, action: Callable[[], None], reset: Collection[str] = ()) -> None:
+    """The database commits throughout, and restarts only with its host."""
+    def with_repair() -> None:
+        started = lab.guest_boot()
+        with expecting(lab, title, reset):
+            action()
+            if FIRST in reset:
+                wait_for("the database to restart", lambda: lab.guest_boot() != started, RECOVERY)
+                lab.client.reconnect()
+
+    with lab.committing() as measure:
+        measure(title, with_repair, FIRST in reset)
+
+
 @contextlib.contextmanager
-def expecting(lab: Lab, title: str, restarted: Collection[str] = (), reset: Collection[str] = ()) -> Iterator[None]:
-    """Only these guests restart, and only these hosts. No write is lost."""
-    guests = [Counter(lab, name) for name in GUESTS]
-    boots, hosts = [each.boots() for each in guests], lab.hosts.boot_ids()
-    yield
-    instances.require_single(lab.layout)
-    lab.repair()
-    lab.hosts.wait_for_failback()
-    wait_for("both hosts to be armed", lambda: are_armed(lab), RECOVERY)
-    for each, before in zip(guests, boots):
-        each.verify()
-        restarts = each.boots() - before
-        require(restarts == (each.name in restarted), f"{title}: {each.name} restarted {restarts} times")
-    rebooted = {name for name, old, new in zip(lab.layout.nodes, hosts, lab.hosts.boot_ids()) if old != new}
-    require(rebooted == set(reset), f"{title}: these hosts were reset: {sorted(rebooted)}")
-    print(f"\nRESULT {title}: no write lost; restarted: {', '.join([*reset, *restarted]) or 'nothing'}", flush=True)
-
-
-def are_armed(lab: Lab) -> bool:
-    status = lab.query("status")
-    heard = status["arbiter"]["witness"] and all(host["lease"] for host in status["arbiter"]["hosts"].values())
-    return bool(heard) and all(each["code"] != "watchdog-unarmed" for each in status["findings"])
+def from_second_host(lab: Lab) -> Iterator[None]:
+    lab.admin = lab.hosts.admin = lab.node(SECOND)
+    try:
+        yield
+    finally:
+        lab.admin = lab.hosts.admin = lab.node(FIRST)
 
 
 def wait_for_guests(lab: Lab) -> None:
-    for name in GUESTS:
-        Counter(lab, name).wait_for_writes(RECOVERY)
+    Counter(lab, COUNTER).wait_for_writes(RECOVERY)
+    lab.wait_for_guest()
 
 
 def connect_witness(lab: Lab, up: bool) -> None:
@@ -69,24 +67,33 @@ def connect_witness(lab: Lab, up: bool) -> None:
 
 def deploy(lab: Lab) -> None:
     def create() -> None:
+        own, lab.layout.nodes = lab.layout.nodes, current().nodes
         cluster.prepare(lab.hosts)
-        init = re.sub(r",rz.-b| --outlet rz.-b=\S+", "", documented("quick-start.md", "twinsite init"))
-        lab.run(f"{init} --witness {witness.ADDRESS}")
-        # softdog; /dev/watchdog belongs to user-mode Linux.
-        edit = '.policy.failback_delay = 0 | .nodes[].watchdog = "/dev/watchdog1"'
-        lab.run(f"jq '{edit}' {cluster.TOPOLOGY} >edited && cat edited >{cluster.TOPOLOGY}")
+        for name in lab.layout.nodes.keys() - own.keys():  # they join in the last step
+            lab.output("sync", lab.node(name))
+            lab.power_off(lab.node(name))
+        lab.layout.nodes = own
+        lab.hosts.provide_image(lab.image)
+        init = documented(QUICK_START, f"twinsite init --site rz1={FIRST} ").replace("witness.example.com", witness.ADDRESS)
+        require("--software-watchdog" in lab.run(init, status=1), "softdog was accepted without the option")
+        init += " --software-watchdog"
+        require("--single-link" in lab.run(f"{init} --cluster-network 10.77.1.0/24", status=1), "one link was accepted")
+        require("a site failure" in lab.run(init).partition("An operator must")[0], "init does not say what survives")
         cluster.deploy(lab.hosts)
 
     once("cluster", create)
-    for name, volume in GUESTS.items():
-        once(name, lambda: Counter(lab, name).create(volume))
+    once("guest", lambda: lab.hosts.run(documented(QUICK_START, "twinsite vm add")))
+    once(COUNTER, lambda: Counter(lab, COUNTER).create(f"rz2/{COUNTER}"))
     wait_for_guests(lab)
     wait_for("the witness to know both LUNs", lambda: not lab.query("status")["arbiter"]["unproven"], RECOVERY)
+    lab.run("twinsite status")
+    edit_topology(lab, ".policy.failback_delay = 0")  # shortens the repairs
+    lab.run("twinsite sync --yes && twinsite apply --yes")
 
 
 def stop_in_maintenance(lab: Lab) -> None:
     """The guest outlives its host's cluster services, so that host must neither reset nor be presumed dead."""
-    with expecting(lab, "cluster stop in maintenance mode"):
+    def action() -> None:
         lab.run("crm_attribute --name maintenance-mode --update true && crm_resource --wait")
         lab.run("systemctl stop corosync", lab.node(SECOND))
         time.sleep(PRESUMED_DEAD)
@@ -96,9 +103,11 @@ def stop_in_maintenance(lab: Lab) -> None:
         lab.wait_for_nodes()
         lab.run("crm_resource --wait && crm_attribute --name maintenance-mode --delete")
 
+    play(lab, "cluster stop in maintenance mode", action)
+
 
 def witness_outage(lab: Lab) -> None:
-    with expecting(lab, "maintenance without the witness"):
+    def action() -> None:
         connect_witness(lab, False)
         time.sleep(10)
         lab.run("systemctl kill twinsite-watchdog")
@@ -107,53 +116,56 @@ def witness_outage(lab: Lab) -> None:
         connect_witness(lab, True)
         wait_for("the witness's vote", lambda: "A,V" in lab.output("corosync-quorumtool | grep local"), 8, interval=0.5)
 
+    play(lab, "maintenance without the witness", action)
+
 
 def partition(lab: Lab) -> None:
-    with expecting(lab, "partition"):
+    def action() -> None:
         network.set_intersite(False)
         time.sleep(PRESUMED_DEAD)
-        wait_for_guests(lab)
+        Counter(lab, COUNTER).wait_for_writes()
+        require(lab.client.committed_since(time.monotonic() - 10), "the database does not commit")
 
-
-@contextlib.contextmanager
-def without_pdus(lab: Lab) -> Iterator[None]:
-    for name in lab.layout.topology["pdus"]:
-        pdu.freeze(name, "hang")
-    try:
-        yield
-    finally:
-        for name in lab.layout.topology["pdus"]:
-            pdu.freeze(name, "resume")
+    play(lab, "partition", action)
 
 
 def power_failure(lab: Lab) -> None:
-    with expecting(lab, "power failure", ["db"], [SECOND]), without_pdus(lab):
+    def fail(host: str, vm: str) -> None:
         began = time.monotonic()
-        lab.power_off(lab.node(SECOND))
-        wait_for_guests(lab)
-        print(f"\nRESULT both guests write {time.monotonic() - began:.0f} s after the power failure", flush=True)
+        lab.power_off(lab.node(host))
+        wait_for(f"{vm} to start", lambda: lab.hosts.location(vm).name != host, RECOVERY, interval=1)
+        print(f"\nRESULT {vm} runs {time.monotonic() - began:.0f} s after the power failure", flush=True)
+
+    play(lab, f"power failure of {SECOND}", lambda: fail(SECOND, f"vm_{COUNTER}"), [SECOND])
+    with from_second_host(lab):
+        play(lab, f"power failure of {FIRST}", lambda: fail(FIRST, VM), [FIRST])
 
 
 def frozen_kernel(lab: Lab) -> None:
     """The lab resets the host, because softdog freezes with it."""
-    with expecting(lab, "frozen kernel", ["db"], [SECOND]), without_pdus(lab):
-        power.switch(lab.node(SECOND), "hang")
-        wait_for_guests(lab)
-        power.switch(lab.node(SECOND), "reset")
+    def action() -> None:
+        power.switch(lab.node(FIRST), "hang")
+        wait_for("the guest to start", lambda: lab.host().name == SECOND, RECOVERY)
+        power.switch(lab.node(FIRST), "reset")
+
+    with from_second_host(lab):
+        play(lab, "frozen kernel", action, [FIRST])
 
 
 def failed_stop(lab: Lab) -> None:
     """The host has quorum, so its arbiter has to reset it."""
-    with expecting(lab, "failed stop", ["db"], [SECOND]), without_pdus(lab):
-        boots = Counter(lab, "db").boots()
+    def action() -> None:
+        boots = Counter(lab, COUNTER).boots()
         lab.script(UNSTOPPABLE)
-        wait_for("the guest to restart", lambda: Counter(lab, "db").boots() > boots, RECOVERY)
+        wait_for("the guest to restart", lambda: Counter(lab, COUNTER).boots() > boots, RECOVERY)
         lab.repair()
         lab.script("for id in stuck-location stuck; do cibadmin --delete --xpath \"//*[@id='$id']\"; done")
 
+    play(lab, "failed stop", action, [SECOND])
+
 
 def host_and_witness(lab: Lab) -> None:
-    with expecting(lab, "loss of a host and the witness", GUESTS, [FIRST, SECOND]), without_pdus(lab):
+    def action() -> None:
         boot = lab.output("cat /proc/sys/kernel/random/boot_id")
         lab.run(f"ssh {witness.ADDRESS} sh -e <<'END'\n{REINSTALL}\nEND")
         lab.power_off(lab.node(SECOND))
@@ -164,5 +176,20 @@ def host_and_witness(lab: Lab) -> None:
         lab.run(command)
         wait_for_guests(lab)
 
+    play(lab, "loss of a host and the witness", action, [FIRST, SECOND])
 
-STEPS = (deploy, stop_in_maintenance, witness_outage, partition, power_failure, frozen_kernel, failed_stop, host_and_witness)
+
+def growth(lab: Lab) -> None:
+    def action() -> None:
+        lab.type(QUICK_START, "twinsite node add")
+        require(set(lab.query("status")["arbiter"]["hosts"]) == set(lab.layout.nodes), "the arbiter does not know all hosts")
+
+    lab.layout.nodes = current().nodes
+    lab.reconnect()
+    for node in lab.layout.nodes.values():
+        lab.output("systemctl is-system-running --wait || true", node)
+    play(lab, "growth to four hosts", action)
+
+
+STEPS = (deploy, stop_in_maintenance, witness_outage, partition, power_failure, frozen_kernel, failed_stop, host_and_witness,
+         growth)
