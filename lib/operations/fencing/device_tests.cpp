@@ -105,6 +105,7 @@ struct DeviceTest {
     [[nodiscard]] Status cycle(const PowerSwitch& devices) const {
         site::Xml cib = TRY(env.cluster.read());
         std::vector<FenceAgent> agents;
+        agents.reserve(devices.resources.size());
         for (const std::string& id : devices.resources) {
             agents.push_back(TRY(configured_agent(cib, id)));
         }
