@@ -69,6 +69,20 @@ Status reserve_metadata_snapshot(Session& node, const std::string& pool) {
     return reserved;
 }
 
+/// These versions can report changed chunks as the same, with correct totals.
+Status check_thin_delta_version(Session& node) {
+    const auto words = split(TRY(node.run({"thin_delta", "--version"})));
+    for (const char* faulty : {"1.0.0", "1.0.1", "1.0.2", "1.0.3", "1.0.4", "1.0.5"}) {
+        if (!words.empty() && words.back().substr(0, words.back().find('-')) == faulty) {
+            return fail(ErrorKind::conflict,
+                        fmt::format("thin_delta {} on {} misses changes: upgrade "
+                                    "thin-provisioning-tools to 1.0.6 or later",
+                                    faulty, node.name()));
+        }
+    }
+    return {};
+}
+
 } // namespace
 
 Result<std::vector<BlockState>> parse_thin_delta(std::string_view output,
@@ -113,6 +127,7 @@ Result<std::vector<BlockState>> parse_thin_delta(std::string_view output,
 Result<std::vector<BlockState>> find_changes(const Device& snapshot, std::int64_t bytes,
                                              const std::string& base) {
     Session& node = *snapshot.session;
+    TRY(base.empty() ? Status() : check_thin_delta_version(node));
     const ThinDevice now = TRY(probe_thin_device(node, snapshot.path));
     const ThinDevice then = TRY(base.empty() ? now : probe_thin_device(node, base));
     if (then.pool != now.pool) {

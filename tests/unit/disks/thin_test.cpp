@@ -24,6 +24,21 @@ constexpr std::string_view delta_sample = R"(<superblock uuid="" time="2" data_b
 constexpr ThinComparison delta_sizes{0, 5 * block_size, thin_chunk, 68 * thin_chunk,
                                      70 * thin_chunk};
 
+TEST(ThinDelta, a_version_that_misses_changes_is_not_used) {
+    const auto error_with = [](const std::string& version) {
+        Session node = Session::over("node", [&](const deploy::Message& request) {
+            return deploy::Message{request.back() == "--version" ? version : ""};
+        });
+        return find_changes({&node, "/dev/vg0/new"}, block_size, "/dev/vg0/base").error().message;
+    };
+    for (const char* faulty : {"1.0.0\n", "thin_delta 1.0.4\n", "thin_delta 1.0.5-rc1\n"}) {
+        EXPECT_NE(error_with(faulty).find("misses changes"), std::string::npos) << faulty;
+    }
+    for (const char* sound : {"0.9.0\n", "thin_delta 1.0.6\n", "thin_delta 1.0.12\n"}) {
+        EXPECT_NE(error_with(sound).find("not an active thin"), std::string::npos) << sound;
+    }
+}
+
 TEST(ThinDelta, writes_and_discards_change_every_block_that_they_touch) {
     using enum BlockState;
     EXPECT_EQ(parse_thin_delta(delta_sample, delta_sizes).value(),
