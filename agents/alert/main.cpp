@@ -81,7 +81,8 @@ Status send_test(const std::string& local) {
             ::setenv(variable.substr(0, equals).c_str(), variable.substr(equals + 1).c_str(), 1);
         }
     }
-    return send("Test alert from " + local, topology(), local,
+    const std::string sentence = environment(alerts::sentence_variable);
+    return send(sentence.empty() ? "Test alert from " + local : sentence, topology(), local,
                 Deadline::after(SystemClock(), time_for_all));
 }
 

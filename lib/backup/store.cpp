@@ -175,9 +175,14 @@ Status Store::change(const deploy::Message& request) {
     return session_.ask(request).map([](const auto&) {});
 }
 
-Status Store::open_for(const std::string& cluster) {
+Status Store::open_to_write() {
     TRY(change({"folder", folder_}));
     TRY(lock(session_, folder_, false));
+    return change({"folder", folder_ + "/blocks"});
+}
+
+Status Store::open_for(const std::string& cluster) {
+    TRY(open_to_write());
     const auto all = TRY(numbers());
     // A damaged manifest is no reason to go without new backups.
     const auto newest = all.empty() ? StoredBackup{{cluster}} : load(all.back());
@@ -189,7 +194,7 @@ Status Store::open_for(const std::string& cluster) {
                     fmt::format("{} has backups of the cluster {}; use another directory", folder_,
                                 newest->outline.cluster));
     }
-    return change({"folder", folder_ + "/blocks"});
+    return {};
 }
 
 Status Store::open_to_read() {

@@ -15,6 +15,8 @@ inline constexpr const char* instance_kind = "twinsite-instance";
 /// With this argument, the agent sends a test message. It reads its environment from standard
 /// input, as NUL-terminated NAME=VALUE entries, because a proxy's URL can contain a password.
 inline constexpr const char* test_argument = "--test";
+/// In that environment: the text to send instead.
+inline constexpr const char* sentence_variable = "twinsite_sentence";
 
 /// One sentence about an instance of VM on NODE; "" for an unknown STATE.
 [[nodiscard]] std::string describe_instance(std::string_view state, std::string_view vm,

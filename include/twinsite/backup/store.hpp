@@ -61,6 +61,8 @@ public:
     /// Before add() and prune(): makes the folder, not its parent, and takes its lock.
     /// Error conflict: another command has it, or the backups are those of another cluster.
     Status open_for(const std::string& cluster);
+    /// The same, whichever cluster has made the backups.
+    Status open_to_write();
     /// Keeps others from pruning. Error conflict; none where the medium is read-only.
     Status open_to_read();
 

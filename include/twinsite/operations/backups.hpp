@@ -1,7 +1,8 @@
-// Snapshots, clones, backups and restores. A subject is the name of a VM or a LUN; "vm:NAME" and
-// "lun:NAME" say which, also for one that is no longer in the topology.
+// Snapshots, clones, backups and restores. A subject is the name of a VM, a LUN or a volume;
+// "vm:NAME" and "lun:NAME" say which, also for one that is no longer in the topology.
 #pragma once
 
+#include <twinsite/backup/blocks.hpp>
 #include <twinsite/backup/snapshot.hpp>
 #include <twinsite/operations/provision.hpp>
 
@@ -11,6 +12,7 @@ struct FreezeOptions {
     bool disabled = false;
     /// The Windows guest agent allows 60 s for the last stage of a freeze alone.
     unsigned timeout_s = 120;
+    bool optional = false; ///< a guest that fails to freeze is only warned about
 };
 
 struct SnapshotRequest {
@@ -66,6 +68,7 @@ struct BackupRequest {
     bool prune_only = false;
     bool scheduled = false; ///< every VM that is due, as the topology says
     FreezeOptions freeze{};
+    bool take_over = false; ///< the destination, although it is another cluster's or has vanished
     [[nodiscard]] static bool resumable() { return false; }
 };
 Result<Plan> plan(Environment& env, const BackupRequest& request);
@@ -78,16 +81,28 @@ struct RestoreRequest {
     std::vector<std::string> to{}; ///< a volume or file for each disk; none: in place
     bool skip_damaged = false;
     std::int64_t bandwidth_mib = 0;
+    bool recreate = false; ///< the VM is not in the topology, and is added with its disks
+    std::string as{};      ///< add it under this name, with a new identity and stopped
+    bool all = false;      ///< add every VM of the newest backup's topology that is missing
+    bool no_start = false;
 
+    [[nodiscard]] bool adds_vms() const { return recreate || all || !as.empty(); }
     /// Then it needs neither a topology nor a cluster.
     [[nodiscard]] bool to_files() const;
     /// As for a rollback. A partial file is removed.
     [[nodiscard]] bool resumable() const {
-        return to.empty() ? subject.starts_with("lun:") : !to_files();
+        return adds_vms() || (to.empty() ? subject.starts_with("lun:") : !to_files());
     }
 };
 Result<Plan> plan(Environment& env, const RestoreRequest& request);
 Result<Locks> locks(Environment& env, const RestoreRequest& request);
+
+/// Whether REQUEST names only a VM that the topology lacks, or that an unfinished run has added.
+bool is_for_deleted_vm(Environment& env, const RestoreRequest& request);
+
+/// Calls USE with the disks of a backup, which it does not keep from being pruned.
+Status with_backup_images(Environment& env, const RestoreRequest& request,
+                          const std::function<Status(const std::vector<backup::Image>&)>& use);
 
 struct BackupSummary {
     std::int64_t number = 0;
@@ -95,6 +110,7 @@ struct BackupSummary {
     std::int64_t time = 0;
     std::string consistency;
     std::vector<std::pair<std::string, std::int64_t>> disks{}; ///< names and bytes
+    std::string subject{}; ///< only in the listing of a whole store
 };
 Json to_json(const BackupSummary& summary);
 std::string describe_backup(const BackupSummary& summary);
@@ -108,7 +124,7 @@ struct BackupInspection {
     std::vector<BackupSummary> backups{};
     Status status{}; ///< the first problem with any of them
 };
-/// Needs only the backup directory.
+/// Needs only the backup directory. Without a subject, it lists the whole store.
 Result<BackupInspection> inspect_backups(Environment& env, const RestoreRequest& request,
                                          const BackupQuery& query);
 

@@ -123,6 +123,18 @@ struct AdditionalDisk {
     std::int64_t size_mib = 0; ///< 0: the size of the image
 };
 
+/// A VM as a backup has it.
+struct SavedVm {
+    site::Topology topology{}; ///< of that time
+    site::Vm entry{};
+    std::string domain{};
+    /// Where each disk goes, and its size in MiB if it is to be created; otherwise 0.
+    std::vector<std::pair<std::string, std::int64_t>> disks{};
+    std::string seed_image{};
+    std::string uefi_variables{};
+    std::string tpm{};
+};
+
 struct AddVmRequest {
     site::VmWish vm;    ///< its config is the file to copy, if one is given
     std::string like{}; ///< a VM whose domain XML is the model
@@ -153,6 +165,8 @@ struct AddVmRequest {
     bool no_start = false;
     /// Of a clone: writes the disks of LIKE to those with the given names, in the same order.
     std::function<Status(const std::vector<std::string>&)> copy_disks{};
+    /// Instead of a file or a model; COPY_DISKS writes its disks.
+    std::shared_ptr<const SavedVm> saved{};
 };
 Result<Plan> plan(Environment& env, const AddVmRequest& request);
 Result<Locks> locks(Environment& env, const AddVmRequest& request);

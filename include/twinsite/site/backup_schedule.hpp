@@ -1,6 +1,8 @@
 // When and where scheduled backups run, and the cluster's record of the last good ones. Pure.
 #pragma once
 
+#include <twinsite/site/cib_values.hpp>
+#include <twinsite/site/finding.hpp>
 #include <twinsite/site/state.hpp>
 #include <twinsite/site/topology.hpp>
 #include <twinsite/site/xml.hpp>
@@ -11,6 +13,16 @@ namespace twinsite::site {
 std::map<std::string, std::int64_t> last_backups(const Xml& cib);
 /// The <crm_config> that, merged into the CIB, records TIME for VM.
 Xml backup_record(const std::string& vm, std::int64_t time);
+/// All that the CIB records about backups, by name.
+Values backup_facts(const Xml& cib);
+/// An empty VALUE removes the fact.
+void set_backup_fact(Xml& cib, const std::string& name, const std::string& value);
+/// The fact that holds the error of VM's last scheduled backup. "": that of the destination.
+std::string backup_failure_fact(const std::string& vm);
+/// For a new VM, which must not inherit what was recorded for a namesake.
+void forget_backups(Xml& cib, const std::string& vm);
+/// backup-failed and volume-not-backed-up.
+std::vector<Finding> check_backup_schedule(const Topology& topology, const Xml& cib);
 /// False while another partition may be changing its own CIB: the side with more changes wins.
 bool may_record_backup(const Topology& topology, const ClusterState& state);
 

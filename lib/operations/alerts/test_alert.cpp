@@ -1,3 +1,5 @@
+#include "lib/operations/alerts/delivery.hpp"
+
 #include <twinsite/alerts/recipients.hpp>
 #include <twinsite/base/text.hpp>
 #include <twinsite/operations/test_alert.hpp>
@@ -40,6 +42,17 @@ Status send_test_alerts(Environment& env, const std::vector<TestDelivery>& deliv
 }
 
 } // namespace
+
+Status send_alert(Environment& env, const std::string& sentence) {
+    site::Xml cib = TRY(env.cluster.read());
+    std::vector<TestDelivery> deliveries;
+    for (alerts::Recipient each : TRY(alerts::parse_recipients(
+             site::to_text(cib.ensure("configuration").ensure("alerts"))))) {
+        each.environment[alerts::sentence_variable] = one_line(sentence);
+        deliveries.push_back({env.node, std::move(each)});
+    }
+    return send_test_alerts(env, deliveries);
+}
 
 Result<Locks> locks(Environment& /*env*/, const TestAlertRequest& /*request*/) {
     return Locks{Locks::Mode::none};

@@ -1,6 +1,7 @@
 #include "lib/operations/disks/backup_job.hpp"
 
 #include "lib/operations/disks/storage.hpp"
+#include "lib/operations/disks/store_ownership.hpp"
 
 #include <twinsite/backup/provenance.hpp>
 #include <twinsite/backup/transfer.hpp>
@@ -25,12 +26,6 @@ namespace {
 
 constexpr std::string_view ssh_scheme = "ssh://";
 
-/// A session passes on the text of an error, but not its number.
-bool is_out_of_space(const Error& error) {
-    return error.message.find(std::strerror(ENOSPC)) != std::string::npos ||
-           error.message.find(std::strerror(EDQUOT)) != std::string::npos;
-}
-
 class BackupJob {
 public:
     BackupJob(Environment& env, const BackupRequest& request, const site::Topology& topology,
@@ -42,13 +37,17 @@ public:
         , location_(location)
         , store_(session, location.directory_of(subject.key))
         , storage_(env, topology)
-        , family_(fmt::format("{}{:.8}-", backup::base_prefix,
-                              backup::digest_of(location.host + location.directory))) {}
+        , family_(
+              fmt::format("{}{:.8}-", backup::base_prefix, backup::digest_of(location.text()))) {}
 
     Status run() {
-        TRY(store_.open_for(topology_.cluster));
+        const Live live = TRY(read_cluster(env_));
+        Destination destination(env_, topology_, location_, store_.session(), &live);
+        TRY(destination.open(store_, subject_.key, uuid_of(subject_), request_.take_over));
         const auto name = fmt::format("{}{:08x}{:08x}", family_, system_random(), system_random());
-        taken_ = TRY(storage_.take(subject_, name, request_.freeze));
+        FreezeOptions freeze = request_.freeze;
+        freeze.optional = true;
+        taken_ = TRY(storage_.take(subject_, name, freeze));
         env_.reporter.activity(store_.session().name(), "write to " + store_.directory());
         auto added = write();
         // Pruning first still leaves as many backups as --keep says.
@@ -59,11 +58,16 @@ public:
             if (is_out_of_space(
                     added.error())) { // its blocks would keep other backups from fitting
                 static_cast<void>(store_.prune(0));
+                return fail(added.error().kind,
+                            fmt::format("no backup was made: {}; enlarge the destination, or keep "
+                                        "fewer backups",
+                                        added.error().message));
             }
             return fail(added.error().in("no backup was made"));
         }
         report(*added);
-        if (const Status recorded = record(); !recorded) {
+        if (const Status recorded = record().and_then([&] { return destination.remember(); });
+            !recorded) {
             env_.reporter.warning("warning: the cluster has not recorded this backup: " +
                                   recorded.error().message);
         }
@@ -189,12 +193,13 @@ private:
             return fail(ErrorKind::conflict, "the cluster may be partitioned");
         }
         for (const Subject::User& user : subject_.users) {
-            const auto is_on_lun = [&](const site::DomainDisk& disk) {
-                return disk.lun == subject_.disks.front().lun;
+            const auto is_included = [&](const site::DomainDisk& disk) {
+                return std::ranges::count(subject_.disks, disk.volume, &site::DomainDisk::volume) >
+                       0;
             };
-            if (subject_.is_vm()
-                    ? subject_.key == "vm:" + user.vm->name
-                    : std::ranges::all_of(site::domain_disks(topology_, user.domain), is_on_lun)) {
+            if (subject_.is_vm() ? subject_.key == "vm:" + user.vm->name
+                                 : std::ranges::all_of(site::domain_disks(topology_, user.domain),
+                                                       is_included)) {
                 TRY(record_backup(env_, user.vm->name, taken_.front().time));
             }
         }
@@ -250,6 +255,21 @@ Result<Session> BackupLocation::open(Environment& env) const {
 std::string BackupLocation::directory_of(std::string key) const {
     std::ranges::replace(key, ':', '-');
     return std::filesystem::path(directory) / key;
+}
+
+std::string key_of_directory(std::string name) {
+    for (const std::string_view kind : {"vm-", "lun-", "volume-"}) {
+        if (name.starts_with(kind)) {
+            name[kind.size() - 1] = ':';
+            return name;
+        }
+    }
+    return "";
+}
+
+bool is_out_of_space(const Error& error) {
+    return error.message.find(std::strerror(ENOSPC)) != std::string::npos ||
+           error.message.find(std::strerror(EDQUOT)) != std::string::npos;
 }
 
 Status record_backup(Environment& env, const std::string& vm, std::int64_t time) {

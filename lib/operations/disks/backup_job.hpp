@@ -14,7 +14,13 @@ struct BackupLocation {
     [[nodiscard]] Result<Session> open(Environment& env) const;
     /// KEY: "vm:web", "lun:red".
     [[nodiscard]] std::string directory_of(std::string key) const;
+    [[nodiscard]] std::string text() const { return host + directory; }
 };
+
+/// The subject whose backups are in a directory of this NAME; "" if it is none.
+std::string key_of_directory(std::string name);
+/// A session passes on the text of an error, but not its number.
+bool is_out_of_space(const Error& error);
 
 Status make_backup(Environment& env, const BackupRequest& request);
 /// Publishes the time of VM's last good backup in the CIB.

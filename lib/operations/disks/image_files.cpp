@@ -79,11 +79,14 @@ Status export_text(const std::filesystem::path& path, const std::string& text) {
     return replace_file(path, text, 0600);
 }
 
-/// For a new cluster, where no VM may start before its disks are restored.
-Result<std::string> topology_without_vms(const std::string& text) {
+/// For a new cluster, where no VM may start before its disks are restored, and nothing is to be
+/// written to the original's backups.
+Result<std::string> topology_without_vms(std::string text) {
     using Path = std::array<std::string_view, 1>;
-    return config::set_member(config::remove_member(text, Path{"anti_affinity"}).value_or(text),
-                              Path{"vms"}, "{}");
+    for (const char* key : {"anti_affinity", "backup"}) {
+        text = config::remove_member(text, Path{key}).value_or(text);
+    }
+    return config::set_member(text, Path{"vms"}, "{}");
 }
 
 Status export_saved_file(backup::Store& store, const std::string& name, const std::string& digest,

@@ -1,11 +1,8 @@
-#include "lib/operations/disks/backup_job.hpp"
 #include "lib/operations/disks/image_files.hpp"
-#include "lib/operations/disks/storage.hpp"
+#include "lib/operations/disks/store_ownership.hpp"
+#include "lib/operations/disks/stored_backups.hpp"
 
-#include <twinsite/backup/provenance.hpp>
-#include <twinsite/base/format_version.hpp>
 #include <twinsite/base/text.hpp>
-#include <twinsite/config/topology_file.hpp>
 #include <twinsite/operations/json.hpp>
 
 #include <fmt/format.h>
@@ -31,99 +28,6 @@ backup::Image with_zeros_for(const std::set<std::string>& damaged, const backup:
                 return is_lost(block) ? backup::digest_of(zeros(block)) : image.digest(block);
             },
             [=](std::int64_t block) { return is_lost(block) ? zeros(block) : image.read(block); }};
-}
-
-/// By the topology, or else by the backups that are present.
-Result<std::string> backed_up_subject(const site::Topology& topology, const std::string& word,
-                                      Session& session, const BackupLocation& location) {
-    if (auto key = subject_key(topology, word)) {
-        return key;
-    }
-    site::Topology present = topology;
-    const auto names = TRY(session.ask({"list", location.directory}));
-    for (const std::string& name : names) {
-        const std::string own = name.substr(name.find('-') + 1);
-        if (name.starts_with("vm-") && !subject_key(topology, own)) {
-            present.vms.emplace_back().name = own;
-        } else if (name.starts_with("lun-") && !subject_key(topology, own)) {
-            present.luns.emplace_back().name = own;
-        }
-    }
-    return subject_key(present, word);
-}
-
-/// The backups of one subject, shared by a plan and its steps.
-struct RestoreWork {
-    RestoreWork(Environment& env, site::Topology loaded, Session opened, std::string directory)
-        : topology(std::move(loaded))
-        , session(std::move(opened))
-        , store(session, std::move(directory))
-        , storage(env, topology) {}
-
-    BackupSummary summary_of(std::int64_t number, const backup::Manifest& of) {
-        BackupSummary summary{number, of.cluster, of.time,
-                              backup::provenance_of(store, of).consistency};
-        for (const backup::Manifest::Disk& disk : of.disks) {
-            summary.disks.emplace_back(disk.name, disk.bytes);
-        }
-        return summary;
-    }
-
-    /// NUMBER 0 is the newest.
-    Result<BackupSummary> select(std::int64_t number) {
-        TRY(store.open_to_read());
-        number = number == 0 ? numbers.back() : number;
-        manifest = TRY(store.manifest(number).map_error([](Error error) {
-            if (!is_newer_format(error)) {
-                error.message += "; see --list, and choose another backup with --backup";
-            }
-            return error;
-        }));
-        images = store.images(manifest);
-        return summary_of(number, manifest);
-    }
-
-    site::Topology topology;
-    Session session;
-    backup::Store store;
-    Storage storage;
-    std::vector<std::int64_t> numbers;
-    backup::Manifest manifest;
-    Images images;
-};
-
-Result<std::shared_ptr<RestoreWork>> open_backups(Environment& env, const RestoreRequest& request,
-                                                  bool into_cluster) {
-    site::Topology topology;
-    if (into_cluster) {
-        topology = TRY(load_topology(env));
-    } else if (const auto loaded = config::load_topology(env.topology_file)) {
-        topology = loaded->topology.value_or(topology);
-    }
-    const BackupLocation location = TRY(BackupLocation::parse(request.from));
-    Session session = TRY(location.open(env));
-    const std::string key = TRY(backed_up_subject(topology, request.subject, session, location));
-    auto work = std::make_shared<RestoreWork>(env, std::move(topology), std::move(session),
-                                              location.directory_of(key));
-    work->numbers = TRY(work->store.numbers());
-    if (work->numbers.empty()) {
-        return fail(ErrorKind::not_found, work->store.directory() + " has no finished backup");
-    }
-    work->store.on_verification([&env](std::int64_t done, std::int64_t total) {
-        report_bytes(env, env.node, "verify", done * backup::block_size,
-                     total * backup::block_size);
-    });
-    return work;
-}
-
-/// Limits each block, so that skipped blocks earn no burst.
-void limit_reads(Environment& env, backup::Image& image, std::int64_t mib) {
-    image.read = [&env, mib, plain = image.read,
-                  last = env.clock.now()](std::int64_t block) mutable {
-        limit_rate(env.clock, last, backup::block_size, mib);
-        last = env.clock.now();
-        return plain(block);
-    };
 }
 
 Status restore_elsewhere(Environment& env, RestoreWork& work, const RestoreRequest& request) {
@@ -153,6 +57,21 @@ Status check_restored_files(const std::vector<std::string>& files, std::size_t d
     return {};
 }
 
+/// Error conflict: the backup is of an earlier VM of that name, and was not chosen by its number.
+Status check_same_vm(Environment& env, RestoreWork& work, const Subject& subject,
+                     const RestoreRequest& request, std::int64_t number) {
+    if (!are_namesakes(saved_uuid(work.store, work.manifest, subject.key), uuid_of(subject))) {
+        return {};
+    }
+    const std::string problem = "this backup is of an earlier VM of that name, with another UUID";
+    if (request.number == 0) {
+        return fail(ErrorKind::conflict,
+                    fmt::format("{}; to use it all the same, add --backup {}", problem, number));
+    }
+    env.reporter.warning("warning: " + problem);
+    return {};
+}
+
 } // namespace
 
 bool RestoreRequest::to_files() const {
@@ -164,11 +83,15 @@ Json to_json(const BackupSummary& summary) {
     for (const auto& [name, bytes] : summary.disks) {
         disks.push_back({{"name", name}, {"bytes", bytes}});
     }
-    return {{"backup", summary.number},
-            {"cluster", summary.cluster},
-            {"taken", summary.time},
-            {"consistency", summary.consistency},
-            {"disks", std::move(disks)}};
+    Json json{{"backup", summary.number},
+              {"cluster", summary.cluster},
+              {"taken", summary.time},
+              {"consistency", summary.consistency},
+              {"disks", std::move(disks)}};
+    if (!summary.subject.empty()) {
+        json["subject"] = summary.subject;
+    }
+    return json;
 }
 
 std::string describe_backup(const BackupSummary& summary) {
@@ -176,13 +99,17 @@ std::string describe_backup(const BackupSummary& summary) {
     std::ranges::transform(summary.disks, disks.begin(), [](const auto& disk) {
         return fmt::format("{} ({})", disk.first, in_mib(disk.second));
     });
-    return fmt::format("Backup {}, taken in {} at {}: {}{}", summary.number, summary.cluster,
+    return fmt::format("Backup {}{}, taken in {} at {}: {}{}", summary.number,
+                       summary.subject.empty() ? "" : " of " + summary.subject, summary.cluster,
                        local_time(summary.time), join(disks, ", "),
                        summary.consistency == "unknown" ? "" : "; " + summary.consistency);
 }
 
 Result<BackupInspection> inspect_backups(Environment& env, const RestoreRequest& request,
                                          const BackupQuery& query) {
+    if (request.subject.empty()) {
+        return inspect_store(env, request.from);
+    }
     const auto work = TRY(open_backups(env, request, false));
     BackupInspection found;
     if (!query.list) {
@@ -194,7 +121,7 @@ Result<BackupInspection> inspect_backups(Environment& env, const RestoreRequest&
     }
     for (const std::int64_t number : work->numbers) {
         if (const auto stored = work->store.load(number)) {
-            found.backups.push_back(work->summary_of(number, stored->outline));
+            found.backups.push_back(summary_of(work->store, number, stored->outline));
         } else if (found.status) {
             found.status = fail(stored.error());
         }
@@ -203,24 +130,22 @@ Result<BackupInspection> inspect_backups(Environment& env, const RestoreRequest&
 }
 
 Result<Locks> locks(Environment& env, const RestoreRequest& request) {
+    if (request.adds_vms()) {
+        return Locks{};
+    }
     return request.to_files() ? Locks{Locks::Mode::none}
                               : disk_locks(env, request.subject, request.to);
 }
 
 Result<Plan> plan(Environment& env, const RestoreRequest& request) {
+    if (request.adds_vms()) {
+        return plan_vm_recreation(env, request);
+    }
     if (std::ranges::count(request.to, "-") > 0 && !env.options.yes && !env.options.dry_run) {
         return bad_request("--to - requires --yes");
     }
     const auto work = TRY(open_backups(env, request, !request.to_files()));
-    const BackupSummary chosen = TRY(work->select(request.number));
-    env.reporter.note(describe_backup(chosen));
-    const Json members = to_json(chosen);
-    for (const auto& member : members.items()) {
-        env.reporter.result(member.key(), member.value());
-    }
-    for (backup::Image& image : work->images) {
-        limit_reads(env, image, request.bandwidth_mib);
-    }
+    const BackupSummary chosen = TRY(select_backup(env, *work, request));
     const std::string target = request.to.empty() ? request.subject : join(request.to, ", ");
     Plan steps{.summary = fmt::format("Restored the backup to {}.", target)};
     Step write{.name = fmt::format("overwrite {} with backup {}", target, chosen.number),
@@ -234,14 +159,12 @@ Result<Plan> plan(Environment& env, const RestoreRequest& request) {
         TRY(work->storage.fill(request.to, work->images, false));
     } else {
         const Subject subject = TRY(find_subject(work->topology, request.subject));
+        TRY(check_same_vm(env, *work, subject, request, chosen.number));
         TRY(work->storage.overwrite(subject, work->images, false));
         write.run = [=] { return work->storage.overwrite(subject, work->images, true); };
     }
     if (request.to.empty() || (!request.to_files() && !request.skip_damaged)) {
-        steps.add({.node = env.node,
-                   .name = "verify the backup before anything is overwritten",
-                   .effect = Effect::none,
-                   .run = [work] { return work->store.verify(work->manifest); }});
+        steps.add(verification_of(env, work));
     }
     steps.add(std::move(write));
     return steps;

@@ -143,13 +143,15 @@ std::int64_t discard_granularity(const std::vector<ReplicaSpace>& replicas) {
     return chunk;
 }
 
+/// Users' thin snapshots, too: a later volume of that name must not inherit them.
 Status remove_backup_bases(Environment& env, const std::vector<NamedDisk>& disks) {
     NodeSessions nodes(env);
     for (const NamedDisk& disk : disks) {
         const auto replicas = TRY(replica_space(nodes, *disk.volume));
         for (const ReplicaSpace& replica : replicas) {
             for (const auto& each : backup::snapshots_in(replica.node->name(), replica.lvm)) {
-                if (each.is_base() && each.volume == site::volume_name(*disk.lun, *disk.volume)) {
+                if (each.state != backup::Snapshot::State::unsupported &&
+                    each.volume == site::volume_name(*disk.lun, *disk.volume)) {
                     TRY(replica.node->execute(backup::remove_command(each)));
                 }
             }

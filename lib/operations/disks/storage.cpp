@@ -275,7 +275,8 @@ Result<Snapshots> Storage::take(const Subject& subject, const std::string& name,
     };
     const Quiesce how{.freeze = !freeze.disabled,
                       .pause = steps.size() > 1,
-                      .freeze_timeout = std::chrono::seconds(freeze.timeout_s)};
+                      .freeze_timeout = std::chrono::seconds(freeze.timeout_s),
+                      .freeze_optional = freeze.optional};
     consistency_ = TRY(while_quiesced(env_, topology_, subject, how, create_all));
     return taken;
 }

@@ -52,6 +52,14 @@ Result<Disks> disks_of_lun(const site::Topology& topology, const std::string& na
     return disks;
 }
 
+/// NAME: "red+data".
+Result<Disks> disks_of_volume(const site::Topology& topology, const std::string& name) {
+    const std::string place = join(split(name, "+"), "/");
+    Disks disks = TRY(disks_of_lun(topology, place.substr(0, place.find('/'))));
+    std::erase_if(disks, [&](const site::DomainDisk& disk) { return disk.place != place; });
+    return disks.empty() ? bad_request(no_such("volume", place, {})) : Result<Disks>(disks);
+}
+
 /// A disk that is not recognized, one of multipath for example, may be anywhere on the VM's LUNs.
 bool may_touch(const Disks& of_vm, const Disks& others) {
     return std::ranges::any_of(of_vm, [&](const site::DomainDisk& disk) {
@@ -77,13 +85,14 @@ public:
     Status look(Quiesce wished) {
         const bool runs = TRY(guest_is(host_, user_.domain, "running"));
         how_.freeze_timeout = wished.freeze_timeout;
+        how_.freeze_optional = wished.freeze_optional;
         how_.pause = wished.pause && runs;
         how_.freeze =
             wished.freeze && runs && host_.execute(commands_.file_systems(), {}, for_the_agent);
         return {};
     }
 
-    [[nodiscard]] bool frozen() const { return how_.freeze; }
+    [[nodiscard]] bool frozen() const { return how_.freeze && !freeze_failed_; }
 
     void announce() const {
         const std::string& name = user_.vm->name;
@@ -100,12 +109,18 @@ public:
         const Milliseconds longest_hold = how_.freeze_timeout + to_snapshot;
         if (how_.freeze) {
             TRY(host_.defer(commands_.thaw(), longest_hold));
-            TRY(host_.execute(commands_.freeze(), {}, how_.freeze_timeout)
-                    .map_error([&](const Error& error) {
-                        return error.in(fmt::format(
-                            "{} could not be frozen (see --freeze-timeout and --no-freeze)",
-                            user_.vm->name));
-                    }));
+            const Status done = host_.execute(commands_.freeze(), {}, how_.freeze_timeout);
+            freeze_failed_ = !done;
+            if (!done && !how_.freeze_optional) {
+                return fail(
+                    done.error().in(user_.vm->name +
+                                    " could not be frozen (see --freeze-timeout and --no-freeze)"));
+            }
+            if (!done) { // it is still thawed afterwards, because the freeze may be partial or late
+                env_.reporter.warning(fmt::format(
+                    "warning: {} could not be frozen, so its backup is only crash-consistent: {}",
+                    user_.vm->name, done.error().message));
+            }
         }
         if (how_.pause) {
             TRY(host_.defer(commands_.resume(), longest_hold));
@@ -126,7 +141,7 @@ public:
             return {};
         }
         escaped_ = !undone && (how_.freeze || how_.pause);
-        return escaped_ ? undone : Status();
+        return escaped_ && (how_.pause || !freeze_failed_) ? undone : Status();
     }
 
     /// One that was migrated meanwhile has taken its state along.
@@ -161,6 +176,7 @@ private:
     Session host_;
     Quiesce how_;
     bool escaped_ = false;
+    bool freeze_failed_ = false;
 };
 
 /// No guest waits for another's turn. The first error, when all have ended.
@@ -193,9 +209,15 @@ Result<std::list<HeldGuest>> running_guests(Environment& env, const site::Topolo
 } // namespace
 
 Result<std::string> subject_key(const site::Topology& topology, const std::string& word) {
-    if ((word.starts_with("vm:") || word.starts_with("lun:")) &&
-        word.find('/') == std::string::npos) {
+    const bool has_slash = word.find('/') != std::string::npos;
+    if (!has_slash &&
+        (word.starts_with("vm:") || word.starts_with("lun:") || word.starts_with("volume:"))) {
         return word;
+    }
+    // The key is part of the names of files and logical volumes.
+    if (const auto parts = split(word, "/");
+        has_slash && parts.size() == 2 && word.find(':') == std::string::npos) {
+        return "volume:" + join(parts, "+");
     }
     std::vector<std::string> known;
     std::ranges::transform(topology.vms, std::back_inserter(known), &site::Vm::name);
@@ -214,8 +236,9 @@ Result<Subject> find_subject(const site::Topology& topology, const std::string& 
     Subject subject;
     subject.key = TRY(subject_key(topology, word));
     const std::string name = subject.key.substr(subject.key.find(':') + 1);
-    subject.disks =
-        TRY(subject.is_vm() ? disks_of_vm(topology, name) : disks_of_lun(topology, name));
+    subject.disks = TRY(subject.is_vm()                   ? disks_of_vm(topology, name)
+                        : subject.key.starts_with("lun:") ? disks_of_lun(topology, name)
+                                                          : disks_of_volume(topology, name));
     if (subject.disks.empty()) {
         return fail(ErrorKind::conflict, name + " has no disk");
     }

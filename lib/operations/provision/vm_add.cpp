@@ -8,6 +8,7 @@
 #include <twinsite/config/topology_file.hpp>
 #include <twinsite/operations/disks/guests.hpp>
 #include <twinsite/operations/locks.hpp>
+#include <twinsite/site/backup_schedule.hpp>
 #include <twinsite/site/domain.hpp>
 #include <twinsite/site/ids.hpp>
 #include <twinsite/site/render.hpp>
@@ -68,7 +69,8 @@ Step copy_step(Environment& env, const VmDesign& design, const AddVmRequest& req
             names.push_back(each.name);
         }
     }
-    const bool overwrites = design.disks.front().volume == DesignedDisk::Volume::existing;
+    const bool overwrites =
+        !request.saved && design.disks.front().volume == DesignedDisk::Volume::existing;
     const auto copy = [&env, design, names, write = request.copy_disks]() -> Status {
         const site::Topology& topology = design.storage.topology;
         for (const DesignedDisk& each : std::span(design.disks).first(names.size())) {
@@ -82,7 +84,7 @@ Step copy_step(Environment& env, const VmDesign& design, const AddVmRequest& req
         return write(names);
     };
     return {.name = fmt::format("copy the disk{} of {} to {}{}", names.size() > 1 ? "s" : "",
-                                request.like, join(names, ", "),
+                                request.saved ? "the backup" : request.like, join(names, ", "),
                                 overwrites ? ", overwriting its contents" : ""),
             .effect = overwrites ? Effect::destructive : Effect::change,
             .run = copy,
@@ -120,6 +122,10 @@ Step definition_step(Environment& env, const VmDesign& design, const Edit& add_v
             TRY(driver_of(topology, each.name).mark_partial(env, topology, each.name, false));
         }
         TRY(record_missed(env, design.storage.topology, {.vms = {design.guest.vm.name}}));
+        TRY(edit_cib(env, [&](site::Xml& cib) {
+            site::forget_backups(cib, design.guest.vm.name);
+            return Status();
+        }));
         deploy::Errand request;
         for (const auto& [path, content] : design.files) {
             request.write.push_back({path, content, 0600, {}, deploy::Origin::copied});

@@ -99,6 +99,12 @@ Result<std::string> lun_for_site(Environment& env, const site::Topology& topolog
 Status design_vm_disks(Environment& env, VmDesign& design, const site::Topology& topology,
                        const AddVmRequest& add) {
     design.storage.topology = topology;
+    if (add.saved) {
+        for (const auto& [name, mib] : add.saved->disks) {
+            TRY(design_vm_disk(env, design, name, {"", mib}, mib > 0));
+        }
+        return {};
+    }
     std::string first = add.site.empty() ? add.vm.luns.front()
                                          : TRY(lun_for_site(env, topology, add.site, add.vm.name)) +
                                                "/" + add.vm.name;
@@ -167,7 +173,8 @@ Status design_vm_hardware(const VmDesign& design, const AddVmRequest& add, site:
     TRY(site::resize(domain, {0, add.max_memory_mib, add.cpus, add.max_cpus}));
     TRY(assign_macs(domain, add.macs));
     // A SATA drive cannot be added later without a restart.
-    const bool spare = add.like.empty() && add.vm.config.empty() && add.cloud_init.empty();
+    const bool spare =
+        !add.saved && add.like.empty() && add.vm.config.empty() && add.cloud_init.empty();
     auto drives = site::cd_drives(domain, add.like.empty() ? add.vm.name : add.like);
     while (drives.size() < std::max<std::size_t>(design.isos.size(), spare ? 1 : 0)) {
         drives.push_back(site::add_cd_drive(domain, {}));
@@ -197,6 +204,9 @@ Status design_vm_firmware(Environment& env, VmDesign& design, const AddVmRequest
 
 Result<DomainFile> original_domain(Environment& env, const site::Topology& topology,
                                    const AddVmRequest& add) {
+    if (add.saved) {
+        return DomainFile::parse(add.saved->domain, add.saved->entry.name + ".xml");
+    }
     if (!add.like.empty()) {
         return DomainFile::read(TRY(find_vm(topology, add.like))->config);
     }
@@ -246,7 +256,7 @@ Status attach_first_disks(Environment& env, const VmDesign& design, const AddVmR
     if (!is_new && !add.vm.config.empty()) {
         return {};
     }
-    const auto originals = site::guest_disks(topology, model);
+    const auto originals = site::guest_disks(add.saved ? add.saved->topology : topology, model);
     // An existing volume is taken for a copy of the model's, as after "restore --to".
     const bool is_restored = !is_new && !add.like.empty() && !originals.empty() &&
                              !holds_image_files(disk.lun) &&
@@ -267,6 +277,11 @@ Status attach_first_disks(Environment& env, const VmDesign& design, const AddVmR
                                                *(from.lun == nullptr ? to.lun : from.lun), *to.lun,
                                                *to.volume, to.file));
         TRY(design.is_copy ? Status() : check_contents(env, to, copy, add.like));
+        for (const site::Xml& part : site::disk_called(model, from.device)->children) {
+            if (add.saved && (part.name == "serial" || part.name == "wwn")) {
+                copy.add(part); // the guest may find its disks by them
+            }
+        }
         site::Xml* kept = site::disk_called(domain, from.device);
         (kept == nullptr ? domain.ensure("devices").add({}) : *kept) = std::move(copy);
     }
@@ -279,7 +294,10 @@ Status design_vm_domain(Environment& env, VmDesign& design, const AddVmRequest& 
     const DomainFile file = TRY(original_domain(env, topology, add));
     site::Xml domain = file.domain;
     const NamedDisk first = TRY(find_disk(topology, design.disks.front().name));
-    if (!add.like.empty()) {
+    if (add.saved) {
+        site::renew_genid(domain, system_random);
+    }
+    if (!add.like.empty() || (add.saved && add.saved->entry.name != name)) {
         domain = site::domain_like(
             domain, {name, *first.lun, *first.volume, add.memory_mib, add.cpus}, system_random);
     }
@@ -293,7 +311,10 @@ Status design_vm_domain(Environment& env, VmDesign& design, const AddVmRequest& 
     TRY(design_vm_firmware(env, design, add, domain));
     site::add_target_logins(domain, topology);
     site::apply_failover_settings(domain);
-    if (!add.cloud_init.empty() || site::has_seed_image(domain, add.like)) {
+    if (add.saved && !add.saved->seed_image.empty()) {
+        design.files[site::seed_image_path(name)] = add.saved->seed_image;
+        site::attach_seed_image(domain, name, add.saved->entry.name);
+    } else if (!add.cloud_init.empty() || site::has_seed_image(domain, add.like)) {
         design.files[site::seed_image_path(name)] =
             TRY(make_seed_image(env, add.cloud_init, name, domain.ensure("uuid").text));
         site::attach_seed_image(domain, name, add.like);
@@ -301,6 +322,23 @@ Status design_vm_domain(Environment& env, VmDesign& design, const AddVmRequest& 
     design.files[design.guest.vm.config] = file.text_of(domain);
     design.guest.domain = std::move(domain);
     return {};
+}
+
+/// The settings of SAVED, as far as TOPOLOGY has what they refer to, with the disks of DESIGNED.
+site::Vm with_saved_settings(const site::Topology& topology, const site::Vm& designed,
+                             site::Vm saved) {
+    const auto is_gone = [&](const std::string& host) { return topology.node(host) == nullptr; };
+    if (is_gone(saved.host) || saved.name != designed.name || saved.home != designed.home) {
+        saved.host = designed.host;
+    }
+    std::erase_if(saved.allowed_hosts, is_gone);
+    std::erase_if(saved.after, [&](const std::string& vm) { return !find_vm(topology, vm); });
+    saved.name = designed.name;
+    saved.home = designed.home;
+    saved.luns = designed.luns;
+    saved.volumes = designed.volumes;
+    saved.config = designed.config;
+    return saved;
 }
 
 Result<site::Vm> topology_entry_for(const VmDesign& design, const AddVmRequest& add) {
@@ -319,6 +357,9 @@ Result<site::Vm> topology_entry_for(const VmDesign& design, const AddVmRequest& 
         }
     }
     site::Vm vm = TRY(site::new_vm(topology, entry, design.guest.domain));
+    if (add.saved) {
+        return with_saved_settings(topology, vm, add.saved->entry);
+    }
     if (add.vm.config.empty() || add.max_cpus > 0) {
         vm.cpus = std::min(vm.cpus, site::domain_size(design.guest.domain).cpus);
     }

@@ -174,6 +174,10 @@ Result<FirmwareDesign> design_firmware(Environment& env, const site::Topology& t
                                 *volume));
     }
     FirmwareDesign design{*volume, !exists};
+    if (add.saved) {
+        design.variables = add.saved->uefi_variables;
+        design.tpm = add.saved->tpm;
+    }
     TRY(from_file ? import_firmware_state(env, domain, design) : Status());
     domain = std::move(adapted);
     return design;

@@ -167,6 +167,7 @@ ClusterAssessment assess(const Topology& topology, const ClusterSnapshot& snapsh
     append(check_backlogs(snapshot.cib, state));
     check_datastore_state(topology, state, findings);
     append(check_backup_ages(topology, snapshot.cib, map));
+    append(check_backup_schedule(topology, snapshot.cib));
     sort_findings(findings);
     return {std::move(map), std::move(findings)};
 }

@@ -1,7 +1,12 @@
 #include <twinsite/base/text.hpp>
 #include <twinsite/site/backup_schedule.hpp>
+#include <twinsite/site/domain.hpp>
+#include <twinsite/site/ids.hpp>
+
+#include <fmt/format.h>
 
 #include <algorithm>
+#include <set>
 
 namespace twinsite::site {
 
@@ -13,21 +18,94 @@ constexpr std::int64_t backup_hour_s = 3600;
 
 } // namespace
 
-std::map<std::string, std::int64_t> last_backups(const Xml& cib) {
+Values backup_facts(const Xml& cib) {
     const Xml* configuration = cib.child("configuration");
     const Xml* options = configuration == nullptr ? nullptr : configuration->child("crm_config");
     const Xml* set = options == nullptr ? nullptr : options->child_with_id(backup_set_id);
-    if (set == nullptr) {
-        return {};
+    Values facts;
+    for (const Xml& pair : set == nullptr ? std::vector<Xml>() : set->children) {
+        facts.emplace(pair.get("name"), pair.get("value"));
     }
+    return facts;
+}
+
+void set_backup_fact(Xml& cib, const std::string& name, const std::string& value) {
+    if (backup_facts(cib)[name] == value) {
+        return;
+    }
+    Xml& options = cib.ensure("configuration").ensure("crm_config");
+    Xml* set = options.child_with_id(backup_set_id);
+    set =
+        set != nullptr ? set : &options.add({"cluster_property_set", {{"id", backup_set_id}}, {}});
+    std::erase_if(set->children, [&](const Xml& pair) { return pair.get("name") == name; });
+    if (!value.empty()) {
+        set->add({"nvpair", {{"id", name}, {"name", name}, {"value", value}}, {}});
+    }
+}
+
+std::string backup_failure_fact(const std::string& vm) {
+    return vm.empty() ? "backup-failure" : "backup-failure-" + vm;
+}
+
+void forget_backups(Xml& cib, const std::string& vm) {
+    set_backup_fact(cib, std::string(backup_key_prefix) + vm, "");
+    set_backup_fact(cib, backup_failure_fact(vm), "");
+}
+
+std::map<std::string, std::int64_t> last_backups(const Xml& cib) {
     std::map<std::string, std::int64_t> times;
-    for (const Xml& pair : set->children) {
-        const auto time = parse_integer(pair.get("value"), 1, std::int64_t{1} << 37);
-        if (time && pair.get("name").starts_with(backup_key_prefix)) {
-            times.emplace(pair.get("name").substr(backup_key_prefix.size()), *time);
+    for (const auto& [name, value] : backup_facts(cib)) {
+        const auto time = parse_integer(value, 1, std::int64_t{1} << 37);
+        if (time && name.starts_with(backup_key_prefix)) {
+            times.emplace(name.substr(backup_key_prefix.size()), *time);
         }
     }
     return times;
+}
+
+std::vector<Finding> check_backup_schedule(const Topology& topology, const Xml& cib) {
+    std::vector<Finding> findings;
+    if (topology.backup.to.empty()) {
+        return findings;
+    }
+    const Values facts = backup_facts(cib);
+    const auto add_failure = [&](const std::string& vm, const std::string& where) {
+        if (const auto error = facts.find(backup_failure_fact(vm)); error != facts.end()) {
+            findings.push_back({"backup-failed", Severity::warning, where,
+                                "the scheduled backup has failed: " + printable(error->second, 600),
+                                std::string(finding_kind("backup-failed")->remedy)});
+        }
+    };
+    add_failure("", topology.backup.to);
+    std::set<const Volume*> covered;
+    for (const Vm& vm : topology.vms) {
+        if (!vm.backup) {
+            continue;
+        }
+        add_failure(vm.name, vm_id(vm.name));
+        for (const std::string& name : vm.luns) {
+            const Lun& lun = *topology.lun(name);
+            for (const Volume& volume : lun.volumes) {
+                covered.insert(vm.uses(lun, volume) ? &volume : nullptr);
+            }
+        }
+    }
+    for (const Lun& lun : topology.luns) {
+        std::vector<std::string> names;
+        for (const Volume& volume : lun.volumes) {
+            if (!covered.contains(&volume) && !lun.is_grant_volume(volume)) {
+                names.push_back(volume_name(lun, volume));
+            }
+        }
+        if (!names.empty()) {
+            findings.push_back({"volume-not-backed-up", Severity::notice, lun_group_id(lun.name),
+                                "no scheduled backup covers " + printable(join(names, ", "), 600),
+                                fmt::format("If it holds data, run \"twinsite backup {} --to {}\" "
+                                            "regularly.",
+                                            names.front(), topology.backup.to)});
+        }
+    }
+    return findings;
 }
 
 Xml backup_record(const std::string& vm, std::int64_t time) {

@@ -305,6 +305,14 @@ constexpr auto kinds = std::to_array<FindingKind>({
      "The VM has no good backup from the last 1.5 intervals.",
      "See \"journalctl -u twinsite-backup.service\" on the first online backup node, or run "
      "\"twinsite backup --scheduled\"."},
+    {"backup-failed", cluster, "A scheduled backup has failed",
+     "For example, the destination is full, not mounted or another cluster's.",
+     "Correct the reported cause, and run \"twinsite backup --scheduled\" on the first online "
+     "backup node."},
+    {"volume-not-backed-up", cluster, "A volume is in no scheduled backup",
+     "The schedule covers only the disks of VMs. This volume is unused, is exported to other "
+     "initiators, or belongs to a VM that is excluded.",
+     "If it holds data, run \"twinsite backup LUN/VOLUME --to DIRECTORY\" regularly."},
     {"operation-unfinished", cluster, "An operation is unfinished",
      "A twinsite command failed or was interrupted. While it is running, this is a notice.",
      "Repeat the reported command on its node, or abandon it with \"twinsite history --dismiss "

@@ -6,6 +6,7 @@
 #include <twinsite/base/text.hpp>
 #include <twinsite/deploy/preflight.hpp>
 #include <twinsite/operations/locks.hpp>
+#include <twinsite/site/backup_schedule.hpp>
 #include <twinsite/site/change.hpp>
 #include <twinsite/site/render.hpp>
 
@@ -169,8 +170,12 @@ struct SimulatedKill {};
 
 /// Without the scratch directory's name, which differs between cases.
 std::string end_state_of(const OperationCase& subject) {
-    std::string state = site::to_text(subject.fake->cluster.cib) +
-                        read_topology_text(subject.fake->env).value_or("") + subject.state();
+    site::Xml cib = subject.fake->cluster.cib;
+    if (site::backup_facts(cib).contains("backup-cluster-id")) {
+        site::set_backup_fact(cib, "backup-cluster-id", "random");
+    }
+    std::string state =
+        site::to_text(cib) + read_topology_text(subject.fake->env).value_or("") + subject.state();
     const std::string root = subject.fake->env.root;
     for (auto at = state.find(root); at != std::string::npos; at = state.find(root, at)) {
         state.erase(at, root.size());

@@ -7,6 +7,7 @@
 #include <twinsite/operations/disks/guests.hpp>
 #include <twinsite/operations/move_disk.hpp>
 #include <twinsite/operations/provision.hpp>
+#include <twinsite/site/backup_schedule.hpp>
 #include <twinsite/site/disk_move.hpp>
 
 #include <gtest/gtest.h>
@@ -23,6 +24,8 @@ public:
     std::optional<site::Xml> guest;               ///< its live XML, on h1
     bool paused = false;
     int requests_until_failure = -1;
+    std::string failing_verb;      ///< of virsh
+    std::string mount_point = "/"; ///< of the backups
 
     FakeStorage() {
         write_configuration();
@@ -118,6 +121,9 @@ private:
         if (verb != "undo" && requests_until_failure-- == 0) {
             return fail(ErrorKind::unreachable, "injected");
         }
+        if (verb == "run" && request.size() > 4 && request[4] == failing_verb) {
+            return fail(ErrorKind::internal, "virsh failed");
+        }
         if (verb == "run") {
             return Words{output_of(node, {request.begin() + 3, request.end()}, request[2])};
         }
@@ -183,9 +189,14 @@ private:
     void edit_cib(const std::string& verb, const site::Xml& xml) {
         site::Xml& configuration = cluster.cib.ensure("configuration");
         const bool is_record = xml.name == "crm_config";
-        site::Xml& parent = is_record ? configuration.ensure("crm_config")
-                                      : *configuration.ensure("resources").child_with_id("vm_web");
+        site::Xml& parent = *configuration.ensure("resources").child_with_id("vm_web");
         const site::Xml& set = verb == "--modify" ? xml.children.at(0) : xml;
+        if (is_record) {
+            const site::Xml& pair = set.children.at(0);
+            site::set_backup_fact(cluster.cib, std::string(pair.get("name")),
+                                  std::string(pair.get("value")));
+            return;
+        }
         std::erase_if(parent.children,
                       [&](const auto& each) { return each.get("id") == set.get("id"); });
         if (verb != "--delete") {
@@ -203,6 +214,12 @@ private:
         if (argv[0] == "drbdadm") {
             const char* role = node == "h1" ? "Primary/Secondary" : "Secondary/Primary";
             return argv[1] == "role" ? role : "UpToDate/UpToDate";
+        }
+        if (argv[0] == "stat") {
+            return mount_point;
+        }
+        if (argv[0] == "mv") {
+            std::filesystem::rename(argv.end()[-2], argv.back());
         }
         if (argv[0] == "cibadmin") {
             edit_cib(argv[1], cluster::parse_xml(input).value());

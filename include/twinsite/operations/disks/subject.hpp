@@ -1,4 +1,4 @@
-// The VM or LUN that a snapshot or a backup is of.
+// The VM, LUN or volume that a snapshot or a backup is of.
 #pragma once
 
 #include <twinsite/operations/environment.hpp>
@@ -18,7 +18,7 @@ struct Subject {
         site::Xml domain;
     };
 
-    std::string key; ///< "vm:web", "lun:red"
+    std::string key; ///< "vm:web", "lun:red", "volume:red+data"
     /// All on volumes. Those of a LUN have the names of the volumes for their devices.
     std::vector<site::DomainDisk> disks{};
     std::vector<User> users{}; ///< all VMs that can write to them
@@ -35,6 +35,7 @@ struct Quiesce {
     bool freeze = true; ///< file systems, where a guest agent answers
     bool pause = false; ///< CPUs: several volumes are to show one moment
     std::chrono::seconds freeze_timeout{};
+    bool freeze_optional = false;
 };
 
 /// Calls WORK while the running guests of SUBJECT are quiesced. Their hosts resume them if this
