@@ -1,9 +1,10 @@
 find_package(CLI11 REQUIRED)
+pkg_check_modules(fuse3 REQUIRED IMPORTED_TARGET fuse3)
 file(GLOB_RECURSE sources CONFIGURE_DEPENDS *.cpp)
 twinsite_program(
   twinsite OUTPUT twinsite DESTINATION ${CMAKE_INSTALL_BINDIR}
   SOURCES ${sources}
-  LINK twinsite_operations CLI11::CLI11)
+  LINK twinsite_operations CLI11::CLI11 PkgConfig::fuse3)
 target_compile_definitions(
   twinsite PRIVATE TWINSITE_VERSION="${PROJECT_VERSION}"
                    TWINSITE_REHEARSE="${CMAKE_INSTALL_FULL_LIBEXECDIR}/twinsite-lab/twinsite-rehearse")

@@ -1,4 +1,5 @@
 // snapshot, clone, backup and restore, and the hidden commands that they and a disk move start.
+#include "cli/backup_mount/file_system.hpp"
 #include "cli/commands/setup.hpp"
 #include "cli/frontend/output.hpp"
 
@@ -18,7 +19,8 @@ namespace twinsite::cli {
 namespace {
 
 Option subject_option(std::string& subject, bool required = true) {
-    return {"SUBJECT", &subject, "A VM or a LUN; use vm:NAME or lun:NAME if the name is ambiguous",
+    return {"SUBJECT", &subject,
+            "A VM, a LUN or LUN/VOLUME; use vm:NAME or lun:NAME if the name is ambiguous",
             required};
 }
 
@@ -116,6 +118,8 @@ void add_backup_command(Command& command) {
          .target = &request.prune_only,
          .help = "Apply --keep and delete unused blocks without making a backup",
          .excludes = {"--full"}},
+        {"--take-over", &request.take_over,
+         "Write to another cluster's backups, or to a destination that has vanished"},
         {.names = "--scheduled",
          .target = &request.scheduled,
          .help = "Back up the VMs that are due according to the topology",
@@ -150,11 +154,63 @@ Result<Exit> print_backups(Context& context, const operations::RestoreRequest& r
     return print_partial(context, std::move(document), text, found.status);
 }
 
+Status mount_images(operations::Environment& env, const std::string& directory,
+                    const std::vector<backup::Image>& images) {
+    if (std::error_code error; !std::filesystem::is_directory(directory, error) ||
+                               !std::filesystem::is_empty(directory, error)) {
+        return operations::bad_request("--mount needs an empty directory");
+    }
+    deploy::Session guard = TRY(env.remote.open_session(env.node));
+    const auto mounted = [&]() -> Status {
+        // For the case that this process is killed.
+        TRY(guard.defer({"umount", "--lazy", "--no-canonicalize", directory},
+                        std::chrono::hours(24 * 7)));
+        for (const backup::Image& image : images) {
+            env.reporter.note(fmt::format("{}/{}", directory, backup::file_name_of(image)));
+        }
+        env.reporter.note("These files can be read until you press Ctrl+C.");
+        return {};
+    };
+    const Status served = backup::serve_images(directory, images, mounted, [&](const Error& error) {
+        env.reporter.warning("error: " + error.message);
+        env.findings_remain = true;
+    });
+    return served.and_then([&] { return guard.commit(); });
+}
+
+Result<Exit> mount_backup(Context& context, const operations::RestoreRequest& request,
+                          const std::string& directory) {
+    TRY(operations::with_backup_images(context.env, request, [&](const auto& images) {
+        return mount_images(context.env,
+                            std::filesystem::weakly_canonical(std::filesystem::absolute(directory)),
+                            images);
+    }));
+    return context.env.findings_remain ? Exit::findings : Exit::fine;
+}
+
+void add_recreation_options(Command& command, operations::RestoreRequest& request) {
+    const std::vector<std::string> others{"--to", "--list", "--verify", "--config-to", "--mount"};
+    command.options.push_back({.names = "--as",
+                               .target = &request.as,
+                               .help = "Add a stopped VM of this name beside the original",
+                               .type = "NAME",
+                               .excludes = others});
+    command.options.push_back({.names = "--all",
+                               .target = &request.all,
+                               .help = "Add every VM of the backups that the cluster lacks",
+                               .excludes = others});
+    command.options.back().excludes.insert(command.options.back().excludes.end(),
+                                           {"SUBJECT", "--as", "--backup"});
+    command.options.push_back(
+        {"--no-start", &request.no_start, "Leave the VMs that are added stopped"});
+}
+
 void add_restore_command(Command& command) {
     auto& request = command.runs<operations::RestoreRequest>();
     auto& query = command.values<operations::BackupQuery>();
+    auto& mount = command.values<std::string>();
     command.options = {
-        subject_option(request.subject),
+        subject_option(request.subject, false),
         {"--from", &request.from, "Backup directory or ssh:// URL", true},
         {.names = "--backup",
          .target = &request.number,
@@ -165,7 +221,7 @@ void add_restore_command(Command& command) {
          .help = "An unused volume, /FILE, ./FILE or - for each disk (default: restore in place)",
          .commas = true},
         bandwidth_option(request.bandwidth_mib),
-        {"--list", &query.list, "Only list the backups"},
+        {"--list", &query.list, "Only list the backups; without SUBJECT, the newest of each"},
         {.names = "--verify",
          .target = &query.verify,
          .help = "Only read the backup, and check its digests",
@@ -179,8 +235,18 @@ void add_restore_command(Command& command) {
          .target = &query.config_to,
          .help = "Extract only the saved domain XML and topology",
          .type = "DIRECTORY",
-         .excludes = {"--to", "--list", "--verify"}}};
+         .excludes = {"--to", "--list", "--verify"}},
+        {.names = "--mount",
+         .target = &mount,
+         .help = "Only show the disks as read-only files, until Ctrl+C",
+         .type = "DIRECTORY",
+         .excludes = {"--to", "--list", "--verify", "--config-to"}}};
+    add_recreation_options(command, request);
     command.validate = [&](Context& context) -> std::string {
+        if (request.subject.empty() && !query.list && !request.all) {
+            return "SUBJECT is required";
+        }
+        request.recreate = !request.all && operations::is_for_deleted_vm(context.env, request);
         if (!query.config_to.empty() && context.env.options.dry_run) {
             return "--config-to excludes --dry-run";
         }
@@ -189,8 +255,13 @@ void add_restore_command(Command& command) {
                    : "";
     };
     command.writes_data = [&] { return std::ranges::count(request.to, "-") > 0; };
-    command.read_only = [&] { return query.list || query.verify || !query.config_to.empty(); };
-    command.action = [&](Context& context) { return print_backups(context, request, query); };
+    command.read_only = [&] {
+        return query.list || query.verify || !query.config_to.empty() || !mount.empty();
+    };
+    command.action = [&](Context& context) {
+        return mount.empty() ? print_backups(context, request, query)
+                             : mount_backup(context, request, mount);
+    };
 }
 
 void add_move_helper(Command& command,

@@ -41,16 +41,16 @@ MINUTES = {name: minutes for minutes, names in {
     1: "etcd_for_systemd",
     2: "truth-sample mirror_surroundings systemd_majority systemd_arbitrated multipath_host",
     3: "frozen_guest nfs_agents",
-    5: "demonstration console",
+    5: "demonstration console restored_vms",
     7: "unit quick_start storage_network_daemon policies",
     8: "one_writer systemd cold_start vip_takeover",
     10: "conformance takeover fencing storage_thin",
     12: "mirror site_actions losses storage_thick target_moves volumes",
     15: "host truth weekly vm_migration recovery tpm_reservations datastore_images",
     20: "minimal_qemu load remote power xen vmware",
-    25: "two_hosts by_hand_pcs by_hand_crm life_cycle isolation deploy disk_moves fuzz",
+    25: "by_hand_pcs by_hand_crm life_cycle isolation deploy disk_moves fuzz",
     30: "safety second_fault multipath package campaign",
-    45: "stock_hosts long_outage one_fault planned_work arbitrated sanitize upgrade upgrade-release",
+    45: "two_hosts stock_hosts long_outage one_fault planned_work arbitrated sanitize upgrade upgrade-release",
 }.items() for name in names.split()}
 UNKNOWN_MINUTES = 30
 

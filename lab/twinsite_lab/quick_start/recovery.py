@@ -58,9 +58,7 @@ class Recovery:
             f"twinsite restore db --from {DIRECTORY} --config-to saved",
             f"install -D -m 644 saved/topology-without-vms.json {TOPOLOGY}",
             "twinsite deploy --yes",
-            f"twinsite restore db --from {DIRECTORY} --to rz1/db --yes",
-            "cp saved/*-cidata.iso /var/lib/libvirt/images/",
-            "twinsite vm add db --lun rz1/db --config saved/db.xml --yes",
+            f"twinsite restore --all --from {DIRECTORY} --yes",
         ):
             hosts.run(line)
         client = Client(image, network.database_port())  # not started: it must not write the rows again

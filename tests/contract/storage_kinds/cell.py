@@ -196,6 +196,56 @@ def restore_over(world):
     return Case(["restore", "web", "--from", "/scratch/backups", "--to", disk], {disk: sample(1)}, destroys=disk, source=source)
 
 
+def with_second_disk(world):
+    disk = world.disk("web-2")
+    world.must("vm", "set", "web", "--add-disk", "8M", "--yes")
+    world.write(disk, sample(4, 8))
+    return disk
+
+
+def identity(vm):
+    return re.search("<uuid>(.*?)<", Path(f"/etc/twinsite/vm/{vm}.xml").read_text())[1]
+
+
+@command("restore --as")
+def restore_beside(world):
+    with_second_disk(world)
+    source, disks = backed_up(world), {world.disk("new"): sample(1), world.disk("new-2"): sample(4, 8)}
+
+    def verify():
+        is_stopped = run("crm_resource", "-r", "vm_new", "--meta", "-g", "target-role") == "Stopped"
+        return all(uses(world, "new", disk) for disk in disks) and identity("new") != identity("web") and is_stopped
+
+    return Case(["restore", "web", "--from", "/scratch/backups", "--as", "new"], disks, allocates=True, source=source, verify=verify)
+
+
+@command("restore --all")
+def restore_all(world):
+    """The disks of web are gone, and that of far is empty, as in a new cluster."""
+    second = with_second_disk(world)
+    topology = json.loads(TOPOLOGY.read_text())
+    topology["vms"]["far"] |= {"priority": 7, "after": ["web"]}
+    topology["anti_affinity"] = {"apart": {"vms": ["web", "far"], "scope": "host", "strict": False}}
+    TOPOLOGY.write_text(json.dumps(topology))
+    world.must("sync", "--yes")
+    world.must("apply", "--yes")
+    before = [identity("web"), identity("far")]
+    backed_up(world)
+    world.must("backup", "far", "--to", "/scratch/backups")
+    world.must("vm", "remove", "far", "--confirm", "far", "--yes")
+    world.must("vm", "remove", "web", "--confirm", "web", "--delete-data", "--yes")
+    world.write("other/far", bytes(len(world.read("other/far"))))
+
+    def verify():
+        now = json.loads(TOPOLOGY.read_text())
+        settings = now["vms"]["far"]["priority"], now["vms"]["far"]["after"], now["anti_affinity"]
+        same = [identity("web"), identity("far")] == before and settings == (7, ["web"], topology["anti_affinity"])
+        return same and uses(world, "web", second) and uses(world, "far", "other/far")
+
+    disks = {world.disk("web"): sample(1), second: sample(4, 8), "other/far": sample(2)}
+    return Case(["restore", "--all", "--from", "/scratch/backups", "--no-start"], disks, verify=verify)
+
+
 @contextmanager
 def stray_guest(world, case):
     Path("/state/rz2-a/guest").write_text(world.domain("stray", case.destroys).replace("<domain ", "<domain id='1' "))

@@ -128,7 +128,7 @@ const std::map<std::string_view, Names> c_libraries{
     {"net-snmp/", {"lib/power"}},
     {"curl/", {"lib/http"}},
     {"gnutls/", {"lib/backup", "lib/deploy"}},
-    {"fuse3/", {"agents/firmware"}},
+    {"fuse3/", {"agents/firmware", "cli/backup_mount"}},
     {"nettle/", {"lib/firmware", "lib/grant"}},
     {"uuid/", {"lib/base", "lib/target"}},
     {"slirp/", {"lab/wires"}},
