@@ -3,7 +3,7 @@
 from .. import remote, slow
 from .lab import GUEST, Lab, require, wait_for
 
-PAGE = "vm-control.md"
+PAGE = "vms.md"
 POWER_BUTTON = "/etc/acpi/PWRF/00000080"
 
 

@@ -7,7 +7,7 @@ from ..layout import Node
 from ..quick_start.scenario import RECOVERY
 from .lab import GUEST, Lab, documented, require, wait_for
 
-PAGE = "vm-hardware.md"
+PAGE = "vms.md"
 SET = f"twinsite vm set {GUEST}"
 XML = f"/etc/twinsite/vm/{GUEST}.xml"
 MAC = "52:54:00:12:34:56"
@@ -76,7 +76,7 @@ def fail_over(lab: Lab, victim: Node) -> None:
 
 
 def install(lab: Lab) -> None:
-    lab.run(documented("vms.md", "twinsite vm add erp").replace("8G", "32M").replace("80G", "32M"))
+    lab.run(documented(PAGE, "twinsite vm add erp").replace("8G", "32M").replace("80G", "32M"))
     host = lab.hosts.location("vm_erp")
     registers = "virsh qemu-monitor-command erp --hmp info registers"
     wait_for("the installer to run", lambda: "EAX=41414141" in remote.call(host, registers).stdout, 120)

@@ -73,7 +73,7 @@ def restrict_hosts(lab: Lab, original: str) -> None:
     apply(lab)
     refusal = lab.run(f"! twinsite vm migrate {GUEST} --to {PREFERRED} --yes")
     require("allowed_hosts" in refusal, "the refusal does not name the rule")
-    require("runs the schedule" in lab.type("balance.md", "twinsite balance --scheduled", on=lab.host()), "two nodes balance")
+    require("runs the schedule" in lab.type(PAGE, "twinsite balance --scheduled", on=lab.host()), "two nodes balance")
 
 
 def stay_stopped(lab: Lab) -> None:

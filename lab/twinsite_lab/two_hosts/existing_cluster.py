@@ -30,7 +30,7 @@ def keep_home(lab: Lab) -> None:
 
 
 def add_witness(lab: Lab) -> None:
-    command = documented("witness.md", "twinsite witness add").replace("witness.example.com", witness.ADDRESS)
+    command = documented("deployment.md", "twinsite witness add").replace("witness.example.com", witness.ADDRESS)
     with expecting(lab, "witness add, killed once"):
         require("--software-watchdog" in lab.run(command, status=1), "softdog was accepted without the option")
         command += " --software-watchdog"
