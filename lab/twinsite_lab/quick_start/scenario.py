@@ -87,7 +87,6 @@ class Events:
 
     def lun_move(self) -> None:
         self.hosts.type("twinsite move lun")
-        self.hosts.type("twinsite sync")
         self.wait_until_home()
         self.hosts.type("crm_resource --clear")
 
