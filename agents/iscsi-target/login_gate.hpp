@@ -1,5 +1,5 @@
 // Refuses new logins to a LIO target while DRBD suspends its I/O, so that no write of an abandoned
-// session can overtake a newer one (docs/dev/decisions/0122-login-gate.md).
+// session can overtake a newer one (docs/dev/decisions/0122).
 #pragma once
 
 #include <twinsite/process/background.hpp>

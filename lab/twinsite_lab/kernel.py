@@ -5,7 +5,7 @@ run the demonstration.
 
 Since Linux 6.16 a node's processes are no longer traced: a seccomp filter hands their system calls to the kernel, and page
 faults are mended in batches. A fork and exec costs a third of what it does under this Debian's 6.1
-(docs/dev/decisions/0002-lab-of-user-mode-linux.md).
+(docs/dev/decisions/0002).
 """
 
 import hashlib

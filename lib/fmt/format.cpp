@@ -1,5 +1,5 @@
 // libfmt's compiled half, made a part of every program: the shared library would bring libstdc++'s
-// shared one along (docs/dev/decisions/0074-programs-carry-the-cxx-runtime.md).
+// shared one along (docs/dev/decisions/0074).
 #include <fmt/format-inl.h>
 
 FMT_BEGIN_NAMESPACE

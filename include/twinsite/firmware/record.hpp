@@ -1,4 +1,4 @@
-// The format of a firmware volume (docs/dev/decisions/0114-firmware-volume.md).
+// The format of a firmware volume (docs/dev/decisions/0114).
 #pragma once
 
 #include <twinsite/base/result.hpp>

@@ -20,7 +20,7 @@ inline constexpr std::array daemon_settings{Setting{"polling_interval", "1"},
 
 /// Seconds from the failure of a connection until its writes are retried on another path. The
 /// target must have closed it by then, or a delayed write could overwrite a newer one. That takes
-/// up to 9 s (docs/dev/decisions/0111-alua-target.md).
+/// up to 9 s (docs/dev/decisions/0111).
 inline constexpr std::string_view path_retry_delay = "10";
 
 /// The section "device", for every initiator.

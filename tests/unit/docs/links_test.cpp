@@ -127,12 +127,13 @@ std::vector<std::string> named_in(std::string_view text) {
     return names;
 }
 
-/// The numbers of "decision 0051".
+/// The numbers of "decision 0051" and "decisions/0051".
 std::vector<std::string> decisions_in(std::string_view text) {
-    constexpr std::string_view word = "decision 00";
     std::vector<std::string> numbers;
-    for (auto at = text.find(word); at != npos; at = text.find(word, at + 1)) {
-        numbers.emplace_back(text.substr(at + word.size() - 2, 4));
+    for (const std::string_view word : {"decision 0", "decisions/0"}) {
+        for (auto at = text.find(word); at != npos; at = text.find(word, at + 1)) {
+            numbers.emplace_back(text.substr(at + word.size() - 1, 4));
+        }
     }
     return numbers;
 }
@@ -140,8 +141,12 @@ std::vector<std::string> decisions_in(std::string_view text) {
 TEST(Docs, are_where_the_sources_say) {
     std::set<std::string> decisions;
     for (const auto& entry : fs::directory_iterator(root / "docs" / "dev" / "decisions")) {
-        const std::string number = entry.path().filename().string().substr(0, 4);
-        EXPECT_TRUE(decisions.insert(number).second) << "two decisions " << number;
+        const std::string text = text_of(entry.path());
+        for (const std::string_view line : lines(text)) {
+            if (line.starts_with("## ")) {
+                EXPECT_TRUE(decisions.emplace(line.substr(3, 4)).second) << "a second " << line;
+            }
+        }
     }
     for (const char* folder :
          {"agents", "cli", "cmake", "fencing", "include", "lab", "lib", "ocf", "share"}) {
