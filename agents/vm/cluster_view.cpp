@@ -123,6 +123,32 @@ std::optional<std::int64_t> shutdown_time(const site::Xml& cib, std::string_view
     return since ? std::optional(*since) : std::nullopt;
 }
 
+std::optional<site::Xml> history_of_running(const site::Xml& cib, std::string_view resource,
+                                            std::string_view source, const std::string& host) {
+    const auto find = [](std::span<const site::Xml> all, const char* key, std::string_view value) {
+        const auto found =
+            std::ranges::find(all, value, [key](const site::Xml& each) { return each.get(key); });
+        return found == all.end() ? site::Xml() : *found;
+    };
+    const site::Xml state = find(below(cib, {"status"}), "uname", source);
+    site::Xml history = find(below(state, {"lrm", "lrm_resources"}), "id", resource);
+    site::Xml call = find(history.children, "operation", "migrate_to");
+    if (call.name.empty()) {
+        return {};
+    }
+    call.set("id", fmt::format("{}_last_0", resource));
+    call.set("operation_key", fmt::format("{}_monitor_0", resource));
+    call.set("operation", "monitor");
+    call.set("on_node", host);
+    call.set("call-id", "1"); // before whatever follows
+    call.set("rc-code", "0");
+    call.set("op-status", "0");
+    call.set("exit-reason", "");
+    call.set("transition-magic", fmt::format("0:0;{}", call.get("transition-key")));
+    history.children = {std::move(call)};
+    return history;
+}
+
 Result<bool> CibFollower::refresh() {
     if (!cib_.name.empty()) {
         auto argv = cibadmin::query("/cib");

@@ -32,6 +32,13 @@ struct RecordedCall {
 [[nodiscard]] std::optional<std::int64_t> shutdown_time(const site::Xml& cib,
                                                         std::string_view node);
 
+/// The history of RESOURCE on HOST after a probe that has found it running, with the parameters of
+/// its migrate_to on SOURCE. Nothing if there is no such migration.
+[[nodiscard]] std::optional<site::Xml> history_of_running(const site::Xml& cib,
+                                                          std::string_view resource,
+                                                          std::string_view source,
+                                                          const std::string& host);
+
 /// Follows the CIB. It is read in full only when its version has changed.
 class CibFollower {
 public:

@@ -98,6 +98,7 @@ private:
     BlockedVm see_blocked();
     bool guest_has_failed();
     [[nodiscard]] std::optional<bool> target_has_guest() const;
+    Status record_running(const std::string& host) const;
     Status reprobe(const std::vector<std::string>& nodes);
     void recover();
     void renew();
@@ -234,13 +235,31 @@ BlockedVm Keeper::see_blocked() {
     return seen;
 }
 
+/// Instead of a probe. Pacemaker shuts a node down without waiting for probes, so it would leave a
+/// guest without a history running there, and start it again elsewhere.
+Status Keeper::record_running(const std::string& host) const {
+    const auto history = history_of_running(cib(), resource_, node_, host);
+    if (!history) {
+        return {};
+    }
+    const std::string path =
+        fmt::format("/cib/status/node_state[@uname='{}']//lrm_resource[@id='{}']", host, resource_);
+    TRY(run_pacemaker_tool(context_, {"cibadmin", "--modify", "--xpath", path, "--xml-pipe"},
+                           site::to_text(*history)));
+    return delete_from_cib(context_,
+                           fmt::format("{}/lrm_rsc_op[@id!='{}_last_0']", path, resource_));
+}
+
+/// The guest is expected on the first of NODES.
 Status Keeper::reprobe(const std::vector<std::string>& nodes) {
     // Without its migrate_from, an earlier migration would look half done, and cost a restart.
     TRY(delete_from_cib(context_, fmt::format("/cib/status//lrm_resource[@id='{}']/lrm_rsc_op"
                                               "[@operation='migrate_to'][@rc-code='0']",
                                               resource_)));
     for (const std::string& node : nodes) {
-        if (std::ranges::count(now_.members, node) > 0) {
+        if (node == nodes.front() && shutdown_time(cib(), node)) {
+            TRY(record_running(node));
+        } else if (std::ranges::count(now_.members, node) > 0) {
             TRY(run_pacemaker_tool(
                 context_, {"crm_resource", "--refresh", "--resource", resource_, "--node", node}));
         }

@@ -261,6 +261,31 @@ def storage_host_reboots(lab: Lab) -> None:
     event(lab, "storage host reboots", action)
 
 
+def host_shuts_down(lab: Lab) -> None:
+    """Its migrations yield to a recovery, and it stays in the cluster until its guests have left."""
+    node = lab.node("rz2-b")
+    leaving = guests_on(node)
+    victim = next(name for name in SMALL if name not in leaving)
+    require(bool(leaving), f"{node.name} has no guest")
+
+    def await_migration() -> None:
+        wait_for("a migration", lambda: any(finding(lab, "vm-migrating", f"vm_{name}") for name in leaving), 180, interval=1)
+
+    def action() -> None:
+        with slowly(lab, 20):
+            lab.output("systemctl --no-block stop pacemaker", on=node)
+            await_migration()
+            lab.output(f"pkill -KILL -f '[g]uest={victim},'", on=host_of(lab, victim))
+            Counter(lab, victim).wait_for_writes(LONGEST_RECOVERY)
+            await_migration()
+            require(guests_on(node) == leaving, "no migration has yielded")
+        wait_for("the guests to leave", lambda: not guests_on(node), RECOVERY)
+        lab.output("systemctl stop pacemaker && systemctl start pacemaker", on=node)
+
+    event(lab, "host shuts down during a recovery", action, frozenset({victim}))
+    come_to_rest(lab)
+
+
 def failing_standby(lab: Lab) -> None:
     """No guest can leave a host in standby. They stay protected, also without twinsited."""
     node = lab.node("rz2-b")
@@ -296,4 +321,4 @@ def stop(lab: Lab) -> None:
 
 
 STEPS = (guests, storage_host_fails, long_migration, controller_fails, unfit_host, plan_changes, storage_host_reboots,
-         failing_standby, stop)
+         host_shuts_down, failing_standby, stop)

@@ -122,6 +122,13 @@ private:
         if (words[1] == "--modify" && words[2] == "--scope") {
             merge(cib.ensure("configuration"), *cluster::parse_xml(host.last_input));
         }
+        for (const char* name : {"a", "b"}) {
+            if (words[1] == "--modify" && words[3].ends_with("lrm_resource[@id='vm_rot']") &&
+                words[3].find(fmt::format("[@uname='{}']", name)) != std::string::npos) {
+                node(name).ensure("lrm").ensure("lrm_resources").children = {
+                    *cluster::parse_xml(host.last_input)};
+            }
+        }
         site::remove_leased(cib, [&](const site::Lease& lease) {
             return words.back().find(lease.xpath()) != std::string::npos;
         });

@@ -165,6 +165,30 @@ TEST_F(Keeping, a_host_can_shut_down) {
     EXPECT_LT(keep(), 9s);
 }
 
+/// Pacemaker shuts a node down without waiting for its probes, and would then start the VM again.
+TEST_F(Keeping, the_history_of_a_guest_is_not_erased_while_its_host_shuts_down) {
+    fail_migration(1);
+    set_attribute("a", "shutdown", "1798222000");
+    keep();
+    EXPECT_FALSE(ran(probe));
+    const auto calls = recorded_calls(cib);
+    ASSERT_EQ(calls.size(), 1U);
+    EXPECT_TRUE(calls[0].node == "a" && calls[0].operation == "monitor" && calls[0].succeeded);
+}
+
+TEST_F(Keeping, a_guest_that_has_arrived_is_recorded_on_a_host_that_shuts_down) {
+    record("b", "vm_rot", "monitor", "0", "7");
+    host.during_migration = [this] { replan(""); };
+    perform("migrate_to");
+    record_failure();
+    set_attribute("b", "shutdown", "1798222000");
+    keep();
+    EXPECT_FALSE(ran("--refresh --resource vm_rot --node b"));
+    const auto calls = recorded_calls(cib);
+    ASSERT_EQ(calls.size(), 1U);
+    EXPECT_TRUE(calls[0].node == "b" && calls[0].succeeded);
+}
+
 TEST_F(Keeping, a_guest_that_has_arrived_is_probed_on_both_hosts) {
     host.during_migration = [this] { replan(""); };
     perform("migrate_to");
