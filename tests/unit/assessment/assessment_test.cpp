@@ -259,7 +259,7 @@ TEST_F(Assess, the_age_of_a_scheduled_backup) {
         .add(
             {"nvpair", {{"name", "last-backup-rot"}, {"value", std::to_string(snapshot.now)}}, {}});
     snapshot.now += 35L * 3600;
-    EXPECT_EQ(headline(), "ok");
+    EXPECT_EQ(headline(), "ok: volume-not-backed-up lun_blue: no scheduled backup covers blue");
     EXPECT_THAT(to_text(assess(topology, snapshot).map), HasSubstr("backup 35 h ago"));
     snapshot.now += 2L * 3600;
     expect("warning: vm-backup-overdue vm_rot", "37 hours old");
