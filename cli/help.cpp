@@ -38,7 +38,8 @@ constexpr auto help_entries = std::to_array<HelpEntry>({
      "        --fence-user fencer --fence-secret-file /root/pdu.secret \\\n"
      "        --lun-ip rz1=10.77.2.101 --lun-ip rz2=10.77.2.102"},
     {task_setup, "init",
-     "--site rz1=rz1-a --site rz2=rz2-a --witness witness.example.com \\\n"
+     "--site rz1=rz1-a --site rz2=rz2-a \\\n"
+     "        --witness witness.example.com \\\n"
      "        --lun-ip rz1=10.77.2.101 --lun-ip rz2=10.77.2.102"},
     {task_setup, "import", "--site rz1=rz1-a,rz1-b --site rz2=rz2-a,rz2-b"},
     {task_setup, "deploy", "--yes"},

@@ -60,6 +60,7 @@ ROWS = [
     Row("clone", "rosa copy --to blue", error="has no disk"),
     Row("move", "disk rosa --to blue", error="it has none"),
     Row("certificate renew", error="manages no certificates"),
+    Row("witness add", error="at a third site"),
     Row("node add", "rz1-c like=nobody", error="like=NODE"),
     Row("node replace", "nobody", error="nobody"),
     Row("node remove", "rz1-b rz2-b --confirm rz1-b,rz2-b", setup="ln -s /bin/true /programs/crm_node"),
