@@ -216,7 +216,8 @@ def restore_beside(world):
         is_stopped = run("crm_resource", "-r", "vm_new", "--meta", "-g", "target-role") == "Stopped"
         return all(uses(world, "new", disk) for disk in disks) and identity("new") != identity("web") and is_stopped
 
-    return Case(["restore", "web", "--from", "/scratch/backups", "--as", "new"], disks, allocates=True, source=source, verify=verify)
+    return Case(["restore", "web", "--from", "/scratch/backups", "--as", "new"], disks,
+                allocates=True, source=source, verify=verify)
 
 
 @command("restore --all")
