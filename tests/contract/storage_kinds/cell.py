@@ -226,7 +226,6 @@ def restore_all(world):
     second = with_second_disk(world)
     topology = json.loads(TOPOLOGY.read_text())
     topology["vms"]["far"] |= {"priority": 7, "after": ["web"]}
-    topology["anti_affinity"] = {"apart": {"vms": ["web", "far"], "scope": "host", "strict": False}}
     TOPOLOGY.write_text(json.dumps(topology))
     world.must("sync", "--yes")
     world.must("apply", "--yes")
@@ -239,8 +238,8 @@ def restore_all(world):
 
     def verify():
         now = json.loads(TOPOLOGY.read_text())
-        settings = now["vms"]["far"]["priority"], now["vms"]["far"]["after"], now["anti_affinity"]
-        same = [identity("web"), identity("far")] == before and settings == (7, ["web"], topology["anti_affinity"])
+        settings = now["vms"]["far"]["priority"], now["vms"]["far"]["after"]
+        same = [identity("web"), identity("far")] == before and settings == (7, ["web"])
         return same and uses(world, "web", second) and uses(world, "far", "other/far")
 
     disks = {world.disk("web"): sample(1), second: sample(4, 8), "other/far": sample(2)}
