@@ -226,6 +226,7 @@ def restore_all(world):
     second = with_second_disk(world)
     topology = json.loads(TOPOLOGY.read_text())
     topology["vms"]["far"] |= {"priority": 7, "after": ["web"]}
+    topology["anti_affinity"] = {"apart": {"vms": ["web", "far"], "scope": "host", "strict": False}}
     TOPOLOGY.write_text(json.dumps(topology))
     world.must("sync", "--yes")
     world.must("apply", "--yes")
@@ -240,6 +241,7 @@ def restore_all(world):
         now = json.loads(TOPOLOGY.read_text())
         settings = now["vms"]["far"]["priority"], now["vms"]["far"]["after"]
         same = [identity("web"), identity("far")] == before and settings == (7, ["web"])
+        same = same and now["anti_affinity"] == topology["anti_affinity"]
         return same and uses(world, "web", second) and uses(world, "far", "other/far")
 
     disks = {world.disk("web"): sample(1), second: sample(4, 8), "other/far": sample(2)}

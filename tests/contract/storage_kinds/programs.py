@@ -249,7 +249,7 @@ def answer(name, words):
     elif name == "dmsetup" and words[0] == "table":
         print("0 999999999 linear")
     elif name == "vgs" and "pv_name" in words:
-        print("/dev/vg0/main_web")
+        print("/dev/vg0/" + min(os.listdir("/dev/vg0")))  # any device that exists
     elif name == "systemctl" and words[0] == "show":
         print("LoadState=loaded ActiveState=active UnitFileState=enabled")
     elif name == "ip" and "route" in words:
