@@ -225,8 +225,9 @@ def restore_all(world):
     """The disks of web are gone, and that of far is empty, as in a new cluster."""
     second = with_second_disk(world)
     topology = json.loads(TOPOLOGY.read_text())
-    topology["vms"]["far"] |= {"priority": 7, "after": ["web"]}
-    topology["anti_affinity"] = {"apart": {"vms": ["web", "far"], "scope": "host", "strict": False}}
+    topology["luns"]["other"]["home"] = "rz2"
+    topology["vms"]["far"] |= {"home": "rz2", "priority": 7, "after": ["web"]}
+    topology["anti_affinity"] = {"apart": {"vms": ["web", "far"], "scope": "site", "strict": False}}
     TOPOLOGY.write_text(json.dumps(topology))
     world.must("sync", "--yes")
     world.must("apply", "--yes")
