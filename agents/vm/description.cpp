@@ -327,10 +327,11 @@ void migration_speed_parameters(ParameterTable& table, Settings& settings) {
          .type = Type::integer,
          .shortdesc = "Parallel connections of a live migration",
          .longdesc =
-             "Number of connections used to transfer the guest's memory. By default, the agent "
-             "uses two for a qemu migration with migration_tls and neither post-copy nor "
-             "compression, and one otherwise. With GnuTLS before 3.8.11, qemu can crash "
-             "after sending about 64 GB over a single TLS connection.",
+             "Number of connections used to transfer the guest's memory. By default there is one; "
+             "for a qemu migration with migration_tls and neither post-copy nor compression, it is "
+             "separate from the main connection, because qemu with GnuTLS before 3.8.11 can crash "
+             "after sending about 64 GB over that one. With two or more, an aborted migration can "
+             "leave qemu 7.2 unable to migrate the guest until it is restarted.",
          .reloadable = true,
          .low = 1,
          .high = 255});

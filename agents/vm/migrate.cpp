@@ -84,6 +84,10 @@ Result<FileDescriptor> begin_marked_migration(const Context& context,
     const auto marked = context.hypervisor.mark(
         identity, context.request.resource(), hypervisor::Mark::in_migration,
         context.request.deadline.within(context.clock, look_timeout));
+    if (!marked && context.hypervisor.job(identity, soon(context, context.request.deadline))
+                           .value_or(hypervisor::Job::none) == hypervisor::Job::migration_out) {
+        return fail(ErrorKind::conflict, "an earlier migration of the guest has not ended");
+    }
     return marked ? std::move(held) : fail(marked.error());
 }
 
@@ -276,7 +280,8 @@ hypervisor::MigrationRequest request_for(const Settings& settings, const std::st
             .post_copy = wishes.post_copy,
             .unsafe = wishes.unsafe,
             .arrive_paused = arrive_paused,
-            .max_downtime_ms = wishes.max_downtime_ms};
+            .max_downtime_ms = wishes.max_downtime_ms,
+            .separate_stream = wishes.separate_stream};
 }
 
 ocf::Outcome not_migrated(const Error& error) {

@@ -138,15 +138,16 @@ Status check(const Settings& settings) {
     return {};
 }
 
-/// Parallel connections avoid a crash in GnuTLS's TLS 1.3 rekeying. Only qemu supports them, and
+/// A parallel connection avoids a crash in GnuTLS's TLS 1.3 rekeying. Only qemu supports one, and
 /// not with post-copy, with every compression method or with a very low bandwidth limit.
-unsigned default_migration_connections(const Settings& settings) {
+/// With two, qemu 7.2 can stay in "cancelling" for good after an abort: when one fails, the other
+/// exits without waking the migration thread (migration/multifd.c, multifd_send_thread).
+bool wants_separate_stream(const Settings& settings) {
     const MigrationSettings& migration = settings.migration;
-    const bool parallel = migration.tls && !migration.post_copy && migration.compression.empty() &&
-                          settings.hypervisor.starts_with("qemu") &&
-                          (migration.bandwidth_mib == 0 ||
-                           migration.bandwidth_mib >= hypervisor::parallel_bandwidth_step);
-    return parallel ? 2U : 1U;
+    return migration.tls && !migration.post_copy && migration.compression.empty() &&
+           settings.hypervisor.starts_with("qemu") &&
+           (migration.bandwidth_mib == 0 ||
+            migration.bandwidth_mib >= hypervisor::parallel_bandwidth_step);
 }
 
 /// Not an error for other actions: the guest runs well until it is migrated.
@@ -213,7 +214,8 @@ Result<Settings> read_settings(const ocf::Request& request) {
         settings.migration.compression.clear();
     }
     if (!values.is_set("migration_connections")) {
-        settings.migration.connections = default_migration_connections(settings);
+        settings.migration.connections = 1;
+        settings.migration.separate_stream = wants_separate_stream(settings);
     }
     if (!values.boolean("autoset_utilization_cpu")) {
         settings.utilization.cpu_key.clear();

@@ -28,6 +28,7 @@ struct MigrationSettings {
     bool post_copy = false;
     bool unsafe = false; ///< without libvirt's check of cache modes and file systems
     unsigned max_downtime_ms = 0;
+    bool separate_stream = false;
 };
 
 struct UtilizationSettings {

@@ -29,14 +29,14 @@ void fill(TypedParameters& parameters, const MigrationRequest& request) {
     if (!request.migration_uri.empty()) {
         parameters.add(VIR_MIGRATE_PARAM_URI, request.migration_uri);
     }
-    if (request.bandwidth_mib > 0) {
+    const unsigned streams = request.parallel() ? std::max(request.connections, 1U) : 0;
+    if (request.bandwidth_mib > 0) { // the main connection counts too
         parameters.add(VIR_MIGRATE_PARAM_BANDWIDTH,
                        static_cast<unsigned long long>(
-                           bandwidth_to_request(request.bandwidth_mib, request.connections)));
+                           bandwidth_to_request(request.bandwidth_mib, streams + 1)));
     }
-    if (request.connections > 1) {
-        parameters.add(VIR_MIGRATE_PARAM_PARALLEL_CONNECTIONS,
-                       static_cast<int>(request.connections));
+    if (streams > 0) {
+        parameters.add(VIR_MIGRATE_PARAM_PARALLEL_CONNECTIONS, static_cast<int>(streams));
     }
     if (!request.compression.empty()) {
         parameters.add(VIR_MIGRATE_PARAM_COMPRESSION, request.compression);
@@ -302,7 +302,7 @@ unsigned migration_flags(const MigrationRequest& request, bool qemu) {
     add(request.unsafe, VIR_MIGRATE_UNSAFE);
     add(request.arrive_paused, VIR_MIGRATE_PAUSED);
     add(request.tls, VIR_MIGRATE_TLS);
-    add(request.connections > 1, VIR_MIGRATE_PARALLEL);
+    add(request.parallel(), VIR_MIGRATE_PARALLEL);
     add(!request.compression.empty(), VIR_MIGRATE_COMPRESSED);
     return flags;
 }

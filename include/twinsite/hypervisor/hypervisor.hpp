@@ -53,6 +53,10 @@ struct MigrationRequest {
     std::function<bool()> in_vain{};
     /// The permitted downtime doubles up to this while the migration does not converge.
     unsigned max_downtime_ms = 0;
+    /// The memory goes over a parallel stream (qemu's multifd) even if there is only one.
+    bool separate_stream = false;
+
+    [[nodiscard]] bool parallel() const { return connections > 1 || separate_stream; }
 };
 
 /// What is written into a live domain besides the resource's name.

@@ -272,6 +272,10 @@ TEST(HostResources, what_the_kernel_can_free_is_free) {
 TEST(Migration, asks_only_qemu_to_abort_on_an_error) {
     const MigrationRequest request{.daemon_uri = "", .migration_uri = "", .arrive_paused = true};
     EXPECT_NE(migration_flags(request, true) & VIR_MIGRATE_ABORT_ON_ERROR, 0U);
+    MigrationRequest encrypted = request;
+    encrypted.connections = 1;
+    encrypted.separate_stream = true;
+    EXPECT_NE(migration_flags(encrypted, true) & VIR_MIGRATE_PARALLEL, 0U);
     EXPECT_EQ(migration_flags(request, false),
               static_cast<unsigned>(VIR_MIGRATE_LIVE | VIR_MIGRATE_PEER2PEER | VIR_MIGRATE_PAUSED));
 }

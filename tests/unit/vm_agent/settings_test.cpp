@@ -17,7 +17,7 @@ Settings with(std::string uri, MigrationSettings migration) {
     return settings;
 }
 
-TEST(MigrationConnections, default_to_two_with_tls_where_that_is_supported) {
+TEST(MigrationConnections, default_to_a_single_parallel_one_with_tls_where_that_is_supported) {
     const auto connections_with = [](const std::string& name, const std::string& value) {
         ocf::Environment environment{{"OCF_RESOURCE_INSTANCE", "vm_rot"},
                                      {"OCF_RESKEY_config", "/etc/twinsite/vm/rot.xml"},
@@ -25,15 +25,16 @@ TEST(MigrationConnections, default_to_two_with_tls_where_that_is_supported) {
         environment["OCF_RESKEY_" + name] = value;
         const auto request =
             ocf::parse_request(description(), "migrate_to", environment, SystemClock());
-        return read_settings(request.value()).value().migration.connections;
+        const auto migration = read_settings(request.value()).value().migration;
+        return std::pair(migration.connections, migration.separate_stream);
     };
-    EXPECT_EQ(connections_with("migration_tls", "true"), 2U);
-    EXPECT_EQ(connections_with("migration_tls", "false"), 1U);
-    EXPECT_EQ(connections_with("migration_connections", "1"), 1U);
-    EXPECT_EQ(connections_with("migration_connections", "4"), 4U);
-    EXPECT_EQ(connections_with("migration_postcopy", "true"), 1U);
-    EXPECT_EQ(connections_with("migration_compression", "xbzrle"), 1U);
-    EXPECT_EQ(connections_with("hypervisor", "xen:///system"), 1U);
+    EXPECT_EQ(connections_with("migration_tls", "true"), std::pair(1U, true));
+    EXPECT_EQ(connections_with("migration_tls", "false"), std::pair(1U, false));
+    EXPECT_EQ(connections_with("migration_connections", "1"), std::pair(1U, false));
+    EXPECT_EQ(connections_with("migration_connections", "4"), std::pair(4U, false));
+    EXPECT_EQ(connections_with("migration_postcopy", "true"), std::pair(1U, false));
+    EXPECT_EQ(connections_with("migration_compression", "xbzrle"), std::pair(1U, false));
+    EXPECT_EQ(connections_with("hypervisor", "xen:///system"), std::pair(1U, false));
 }
 
 TEST(Settings, the_targets_uris_follow_from_what_is_set) {
