@@ -83,6 +83,21 @@ Mac source_of(FrameView frame) {
     return bytes_at<6>(frame, 6);
 }
 
+std::int64_t vlan_of(FrameView frame) {
+    const bool tagged = frame.size() >= shortest_frame + 4 && frame[12] == 0x81 && frame[13] == 0;
+    return tagged ? (frame[14] & 0xf) * 256 + frame[15] : 0;
+}
+
+Frame in_vlan(FrameView frame, std::int64_t vlan) {
+    Frame copy(frame.begin(), frame.begin() + 12);
+    if (vlan != 0) {
+        copy.insert(copy.end(), {0x81, 0, static_cast<std::uint8_t>(vlan / 256),
+                                 static_cast<std::uint8_t>(vlan % 256)});
+    }
+    copy.insert(copy.end(), frame.begin() + (vlan_of(frame) == 0 ? 12 : 16), frame.end());
+    return copy;
+}
+
 bool is_for_all(const Mac& mac) {
     return (mac[0] & 1U) != 0;
 }

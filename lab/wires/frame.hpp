@@ -26,6 +26,11 @@ Mac source_of(FrameView frame);
 bool is_for_all(const Mac& mac);
 inline constexpr std::size_t shortest_frame = 14;
 
+/// That of its 802.1Q tag; 0 without one.
+std::int64_t vlan_of(FrameView frame);
+/// FRAME with another tag, or with 0 without one.
+Frame in_vlan(FrameView frame, std::int64_t vlan);
+
 struct Host {
     Mac mac{};
     Ipv4 address{};

@@ -20,14 +20,21 @@ void Switch::forward(std::size_t from, FrameView frame) {
     const Mac to = destination_of(frame);
     const auto& ports = wiring_.ports();
     const bool flood = is_for_all(to) || std::ranges::find(ports, to, &Port::mac) == ports.end();
+    const std::int64_t tag = vlan_of(frame);
+    const std::int64_t vlan = tag != 0 ? tag : wiring_.access_vlan(ports[from]);
     for (std::size_t i = 0; i < ports.size(); ++i) {
-        if ((flood || ports[i].mac == to) && wiring_.connects(ports[from], ports[i])) {
-            if (const auto delay = wiring_.delay(ports[from], ports[i]); delay.count() > 0) {
-                delayed_.push_back({std::chrono::steady_clock::now() + delay, i,
-                                    Frame(frame.begin(), frame.end())});
-            } else {
-                stations_[i]->receive(frame);
-            }
+        if ((!flood && ports[i].mac != to) || !wiring_.connects(ports[from], ports[i]) ||
+            !wiring_.carries(ports[from], vlan) || !wiring_.carries(ports[i], vlan)) {
+            continue;
+        }
+        const std::int64_t wanted = wiring_.access_vlan(ports[i]) == 0 ? vlan : 0;
+        const Frame retagged = wanted == tag ? Frame() : in_vlan(frame, wanted);
+        const FrameView sent = wanted == tag ? frame : FrameView(retagged);
+        if (const auto delay = wiring_.delay(ports[from], ports[i]); delay.count() > 0) {
+            delayed_.push_back(
+                {std::chrono::steady_clock::now() + delay, i, Frame(sent.begin(), sent.end())});
+        } else {
+            stations_[i]->receive(sent);
         }
     }
 }

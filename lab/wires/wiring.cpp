@@ -34,8 +34,36 @@ std::chrono::microseconds Wiring::delay(const Port& from, const Port& to) const 
     return local ? std::chrono::microseconds(0) : round_trip_ / 2;
 }
 
+std::int64_t Wiring::access_vlan(const Port& port) const {
+    const auto found = access_vlans_.find(port.name);
+    return found == access_vlans_.end() ? 0 : found->second;
+}
+
+bool Wiring::carries(const Port& port, std::int64_t vlan) const {
+    const std::int64_t access = access_vlan(port);
+    return access == 0 ? vlan == 0 || !denied_vlans_.contains({port.name, vlan}) : vlan == access;
+}
+
+Status Wiring::configure_vlan(const std::vector<std::string>& words) {
+    const std::int64_t vlan = TRY(parse_integer(words[2], 0, 4094));
+    if (std::ranges::count(ports_, words[1], &Port::name) == 0) {
+        return fail(ErrorKind::not_found, fmt::format("there is no port {}", printable(words[1])));
+    }
+    if (words[0] == "access") {
+        access_vlans_[words[1]] = vlan;
+    } else if (words[0] == "deny") {
+        denied_vlans_.emplace(words[1], vlan);
+    } else {
+        denied_vlans_.erase({words[1], vlan});
+    }
+    return {};
+}
+
 Status Wiring::command(std::string_view text) {
     const auto words = split(text);
+    if (words.size() == 3 && (words[0] == "access" || words[0] == "deny" || words[0] == "allow")) {
+        return configure_vlan(words);
+    }
     if (words.size() == 2 && words[0] == "latency") {
         round_trip_ = std::chrono::microseconds(TRY(parse_integer(words[1], 0, 1'000'000)));
         return {};

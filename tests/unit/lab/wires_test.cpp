@@ -79,6 +79,17 @@ TEST_F(Cables, latency_applies_only_between_the_sites) {
     EXPECT_EQ(delay(0, 5), 0);
 }
 
+TEST_F(Cables, a_port_carries_the_vlans_that_it_is_given) {
+    order("access a.cluster 20");
+    order("deny b.cluster 20");
+    const auto& ports = wiring.ports();
+    EXPECT_TRUE(wiring.carries(ports[0], 20) && wiring.carries(ports[1], 30));
+    EXPECT_FALSE(wiring.carries(ports[0], 0) || wiring.carries(ports[1], 20));
+    const Frame plain(60, 7);
+    EXPECT_EQ(vlan_of(in_vlan(plain, 4094)), 4094);
+    EXPECT_EQ(in_vlan(in_vlan(plain, 20), 0), plain);
+}
+
 TEST_F(Cables, what_is_no_command_changes_nothing) {
     for (const char* text : {"", "cut", "cut sites", "cut nobody", "mend a.cluster", "cut a b c"}) {
         EXPECT_FALSE(wiring.command(text)) << text;
