@@ -17,8 +17,8 @@ void add_vm_import_command(Command& vm) {
          .type = "LUN",
          .excludes = {"--site"}},
         {"--network", &request.networks,
-         "Host bridge for a VMware network or a MAC address; may be repeated", false,
-         "NAME=BRIDGE"},
+         "Network or bridge for a port group or a MAC address; may be repeated", false,
+         "NAME=NETWORK"},
         {"--bridge", &request.bridge, "Host bridge for all other networks", false, "BRIDGE"},
         {"--mac", &request.macs,
          "MAC address for each network card in turn (default: the source's)", false, "MAC"},
@@ -34,6 +34,12 @@ void add_vm_import_command(Command& vm) {
          .range = {{1, 65536}}},
         {"--cpu-model", &request.cpu_model, "CPU model (default: the best common one)", false,
          "MODEL"},
+        {"--firmware",
+         &request.firmware,
+         "Default: the source's",
+         false,
+         "TYPE",
+         {"bios", "uefi", "uefi-secure"}},
         {"--firmware-volume", &request.firmware_volume,
          "Volume for UEFI variables, or none (default: NAME-firmware)", false, "LUN/VOLUME"},
         {.names = "--boot-disk",
@@ -57,7 +63,7 @@ void add_vm_import_command(Command& vm) {
 void add_rvtools_options(Command& command, operations::RvtoolsInput& input) {
     command.options.push_back({.names = "--rvtools",
                                .target = &input.file,
-                               .help = "Include the VMs of this RVTools vInfo sheet (CSV)",
+                               .help = "Include the VMs of this RVTools export (XLSX or CSV)",
                                .type = "FILE",
                                .excludes = {"--live"}});
     const auto add_dependent = [&](Option option) {

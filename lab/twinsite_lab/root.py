@@ -20,9 +20,9 @@ libsnmp40 libnl-route-3-200 libqb100 libcurl4 libmicrohttpd12 libasan8 libubsan1
 busybox-static qemu-guest-agent openssl virtinst gnutls-bin restic e2fsprogs fdisk
 """.split()
 
-# Per suite: the fmt of the programs that are built under the sanitizers, and the parts of libvirt that became packages.
+# Per suite: libzip, the fmt of the programs built under the sanitizers, and the parts of libvirt that became packages.
 PARTS_OF_LIBVIRT = ["libvirt-daemon-lock", "libvirt-daemon-plugin-lockd", "libvirt-daemon-driver-interface"]
-BESIDES = {"bookworm": ["libfmt9"], "trixie": ["libfmt10", *PARTS_OF_LIBVIRT]}
+BESIDES = {"bookworm": ["libfmt9", "libzip4"], "trixie": ["libfmt10", "libzip5", *PARTS_OF_LIBVIRT]}
 
 # What the nodes must not start or keep from the build.
 CUSTOMISE = [
@@ -65,7 +65,7 @@ def packages(suite):
     if suite in BESIDES:
         return PACKAGES + BESIDES[suite]
     # In the next Debian libsnmp has another number, and comes with snmp; pivot_root has left util-linux.
-    return [name for name in PACKAGES + PARTS_OF_LIBVIRT if name != "libsnmp40"] + ["util-linux-extra"]
+    return [name for name in PACKAGES + PARTS_OF_LIBVIRT if name != "libsnmp40"] + ["libzip5", "util-linux-extra"]
 
 
 def key(suite=None):

@@ -1,2 +1,3 @@
-twinsite_library(vmware SOURCES domain.cpp ovf.cpp rvtools.cpp sizing.cpp spreadsheet.cpp vmx.cpp
-                 LINK twinsite_base twinsite_site)
+pkg_check_modules(workbooks REQUIRED IMPORTED_TARGET libxml-2.0 libzip)
+file(GLOB sources CONFIGURE_DEPENDS *.cpp)
+twinsite_library(vmware SOURCES ${sources} LINK twinsite_base twinsite_site PRIVATE PkgConfig::workbooks)

@@ -46,6 +46,20 @@ void adapt_disk(Xml& disk, std::size_t index, const GuestDrivers& drivers) {
     }
 }
 
+/// The stated order, and then the other disks.
+std::vector<BootDevice> complete_boot_order(const Machine& machine) {
+    std::vector<BootDevice> order = machine.boot_order;
+    order.insert(std::ranges::find(order, false, &BootDevice::is_nic), {false, machine.boot_disk});
+    for (std::size_t i = 0; i < machine.disks.size(); ++i) {
+        order.push_back({false, i});
+    }
+    std::vector<BootDevice> distinct;
+    std::ranges::copy_if(order, std::back_inserter(distinct), [&](const BootDevice& device) {
+        return std::ranges::count(distinct, device) == 0;
+    });
+    return distinct;
+}
+
 } // namespace
 
 std::string drive_letters(std::size_t index) {
@@ -159,9 +173,12 @@ Status adapt_domain(Xml& domain, const Machine& machine, const GuestDrivers& dri
     if (!q35) {
         use_i440fx(domain);
     }
+    if (!machine.genid.empty()) {
+        domain.ensure("genid").text = machine.genid;
+    }
     const std::int64_t cores = machine.cores_per_socket;
     const std::int64_t most_cpus = TRY(parse_integer(domain.ensure("vcpu").text, 1, INT32_MAX));
-    if (cores > 1 && most_cpus % cores == 0) {
+    if ((cores > 1 || (machine.states_cores && cores == 1)) && most_cpus % cores == 0) {
         domain.ensure("cpu").ensure("topology").attributes = {
             {"sockets", std::to_string(most_cpus / cores)},
             {"cores", std::to_string(cores)},
@@ -175,8 +192,10 @@ Status adapt_domain(Xml& domain, const Machine& machine, const GuestDrivers& dri
     for (std::size_t i = 0; i < disks.size(); ++i) {
         const bool no_ide_port = drivers.disk_bus == "ide" && (q35 || i >= 4);
         adapt_disk(*disks[i], i, no_ide_port ? GuestDrivers{.disk_bus = "sata"} : drivers);
-        const std::size_t order = i == machine.boot_disk ? 1 : i + (i < machine.boot_disk ? 2 : 1);
-        disks[i]->ensure("boot").set("order", std::to_string(order));
+    }
+    int order = 0;
+    for (const auto& [is_nic, index] : complete_boot_order(machine)) {
+        (is_nic ? cards : disks).at(index)->ensure("boot").set("order", std::to_string(++order));
     }
     std::size_t next_drive = disks.size(); // a disk may have taken the name of a CD drive
     for (Xml& device : domain.ensure("devices").children) {

@@ -1,4 +1,5 @@
 #include "lib/vmware/spreadsheet.hpp"
+#include "lib/vmware/workbook.hpp"
 
 #include <twinsite/base/text.hpp>
 #include <twinsite/vmware/rvtools.hpp>
@@ -27,50 +28,71 @@ std::string column_key(std::string_view title) {
     return key;
 }
 
-struct VinfoSheet {
-    CsvReader reader; ///< after the header
-    Cells keys;
+constexpr std::size_t last_header_line = 100;
+/// No title is longer, and a cell may be as long as its file.
+constexpr std::size_t longest_title = 255;
+
+class VinfoHeader {
+public:
+    VinfoHeader() = default;
+    explicit VinfoHeader(const Cells& titles)
+        : width_(titles.size()) {
+        for (std::size_t i = 0; i < titles.size(); ++i) {
+            columns_.emplace(column_key(titles[i].substr(0, longest_title)), i);
+        }
+    }
+
+    [[nodiscard]] std::size_t width() const { return width_; }
+    /// width() if there is none.
+    [[nodiscard]] std::size_t column(std::string_view title) const {
+        const auto found = columns_.find(column_key(title));
+        return found == columns_.end() ? width_ : found->second;
+    }
+    [[nodiscard]] Cells missing() const {
+        Cells titles{"VM", "Powerstate", "CPUs", "Memory"};
+        std::erase_if(titles, [&](const std::string& title) { return column(title) < width_; });
+        return titles;
+    }
+    /// Becomes the header TITLES if that is more complete. Returns whether it is complete then.
+    bool improve(const Cells& titles) {
+        if (VinfoHeader other(titles); other.missing().size() < missing().size()) {
+            *this = std::move(other);
+        }
+        return missing().empty();
+    }
+    [[nodiscard]] tl::unexpected<Error> incomplete() const {
+        return fail(
+            ErrorKind::invalid_config,
+            fmt::format("missing columns: {}; save the vInfo sheet as CSV, with its header row",
+                        join(missing(), ", ")));
+    }
+
+private:
+    std::size_t width_ = 0;
+    std::map<std::string, std::size_t> columns_;
 };
 
-/// The header decides the separator. Titles or a "sep=" line may precede it.
-Result<VinfoSheet> find_vinfo_header(std::string_view text) {
-    constexpr std::size_t last_header_line = 100;
-    const Cells required{"VM", "Powerstate", "CPUs", "Memory"};
-    Cells fewest_missing = required;
+/// The header decides the separator. Titles or a "sep=" line may precede it. Returns the rest.
+Result<CsvReader> find_vinfo_header(std::string_view text, VinfoHeader& header) {
     for (const char separator : {',', ';', '\t', '|'}) {
         for (CsvReader reader(text, separator);
              !reader.at_end() && reader.line() <= last_header_line;) {
-            Cells keys = reader.next_row().value_or(Cells());
-            std::ranges::transform(keys, keys.begin(), column_key);
-            Cells missing = required;
-            std::erase_if(missing, [&](const std::string& title) {
-                return std::ranges::count(keys, column_key(title)) > 0;
-            });
-            if (missing.empty()) {
-                return VinfoSheet{reader, std::move(keys)};
-            }
-            if (missing.size() < fewest_missing.size()) {
-                fewest_missing = std::move(missing);
+            if (header.improve(reader.next_row().value_or(Cells()))) {
+                return reader;
             }
         }
     }
-    return fail(ErrorKind::invalid_config,
-                fmt::format("missing columns: {}; save the vInfo sheet as CSV, with its header row",
-                            join(fewest_missing, ", ")));
+    return header.incomplete();
 }
 
 struct VinfoRow {
-    const Cells& keys;
+    const VinfoHeader& header;
     Cells cells;
     std::size_t line = 0;
 
-    [[nodiscard]] std::size_t column(std::string_view title) const {
-        return static_cast<std::size_t>(std::ranges::find(keys, column_key(title)) - keys.begin());
-    }
-
     [[nodiscard]] std::string text(std::string_view title) const {
-        const std::size_t at = column(title);
-        return at < std::min(keys.size(), cells.size()) ? one_line(cells[at], 255) : "";
+        const std::size_t at = header.column(title);
+        return at < std::min(header.width(), cells.size()) ? one_line(cells[at], 255) : "";
     }
 
     [[nodiscard]] tl::unexpected<Error> invalid(std::string_view title,
@@ -112,13 +134,14 @@ struct VinfoRow {
 
     /// An unquoted separator, as in 4,096, shifts all later cells.
     [[nodiscard]] Status check_width() const {
-        const auto last_read = std::max({column("CPUs"), column("Memory"), column("VM")});
-        const bool trailing_separator = cells.size() == keys.size() + 1 && cells.back().empty();
-        if (cells.size() <= last_read || (cells.size() > keys.size() && !trailing_separator)) {
+        const auto last_read =
+            std::max({header.column("CPUs"), header.column("Memory"), header.column("VM")});
+        const bool trailing_separator = cells.size() == header.width() + 1 && cells.back().empty();
+        if (cells.size() <= last_read || (cells.size() > header.width() && !trailing_separator)) {
             return fail(ErrorKind::invalid_config,
                         fmt::format("line {} has {} cells, but the header has {}; export the "
                                     "workbook and save its vInfo sheet as CSV",
-                                    line, cells.size(), keys.size()));
+                                    line, cells.size(), header.width()));
         }
         return {};
     }
@@ -126,7 +149,6 @@ struct VinfoRow {
 
 Result<InventoryVm> vm_in_row(const VinfoRow& row) {
     constexpr std::int64_t most_mib = std::int64_t{1} << 32;
-    TRY(row.check_width());
     const std::string state = folded_word(row.text("Powerstate"));
     if (state != "poweredon" && state != "poweredoff" && state != "suspended") {
         return row.invalid("Powerstate", "poweredOn, poweredOff or suspended");
@@ -151,23 +173,60 @@ Result<InventoryVm> vm_in_row(const VinfoRow& row) {
     return vm;
 }
 
+Status add_vinfo_row(std::vector<InventoryVm>& vms, const VinfoRow& row) {
+    constexpr std::size_t most_vms = 100000;
+    vms.push_back(TRY(vm_in_row(row)));
+    return vms.size() <= most_vms ? Status()
+                                  : fail(ErrorKind::invalid_config,
+                                         fmt::format("it lists more than {} VMs", most_vms));
+}
+
+Status read_vinfo_text(std::vector<InventoryVm>& vms, std::string_view text) {
+    VinfoHeader header;
+    CsvReader reader = TRY(find_vinfo_header(text, header));
+    while (!reader.at_end()) {
+        VinfoRow row{header, {}, reader.line()};
+        if (row.line > most_rows) {
+            return fail(ErrorKind::invalid_config,
+                        fmt::format("it has more than {} lines", most_rows));
+        }
+        row.cells = TRY(reader.next_row());
+        if (row.is_vm()) {
+            TRY(row.check_width());
+            TRY(add_vinfo_row(vms, row));
+        }
+    }
+    return {};
+}
+
+Status read_vinfo_workbook(std::vector<InventoryVm>& vms, std::string_view bytes) {
+    VinfoHeader header;
+    bool has_header = false;
+    TRY(read_workbook(bytes, "vinfo", [&](std::size_t line, Cells cells) -> Status {
+        if (!has_header) {
+            has_header = header.improve(cells);
+            return has_header || line < last_header_line ? Status() : header.incomplete();
+        }
+        const VinfoRow row{header, std::move(cells), line};
+        return row.is_vm() ? add_vinfo_row(vms, row) : Status();
+    }));
+    return has_header ? Status() : header.incomplete();
+}
+
 } // namespace
 
 Result<std::vector<InventoryVm>> parse_vinfo(std::string_view bytes, const std::string& encoding) {
-    if (bytes.starts_with("PK\x03\x04") || bytes.starts_with("\xd0\xcf\x11\xe0")) {
+    if (bytes.starts_with("\xd0\xcf\x11\xe0")) {
         return fail(ErrorKind::invalid_config,
-                    "this is a workbook or an archive; save the vInfo sheet as CSV");
+                    "this is an XLS workbook, or has a password; save it as "
+                    "XLSX without one, or save the vInfo sheet as CSV");
     }
-    const std::string text = TRY(to_utf8(bytes, encoding));
-    VinfoSheet sheet = TRY(find_vinfo_header(text));
     std::vector<InventoryVm> vms;
-    while (!sheet.reader.at_end()) {
-        VinfoRow row{sheet.keys, {}, sheet.reader.line()};
-        row.cells = TRY(sheet.reader.next_row());
-        if (row.is_vm()) {
-            vms.push_back(TRY(vm_in_row(row)));
-        }
-    }
+    TRY(bytes.starts_with("PK\x03\x04")
+            ? read_vinfo_workbook(vms, bytes)
+            : to_utf8(bytes, encoding).and_then([&](const std::string& text) {
+                  return read_vinfo_text(vms, text);
+              }));
     if (vms.empty()) {
         return fail(ErrorKind::invalid_config, "it lists no VMs");
     }

@@ -7,6 +7,9 @@
 #include <iconv.h>
 
 #include <algorithm>
+#include <array>
+#include <cerrno>
+#include <utility>
 
 namespace twinsite::vmware {
 
@@ -17,33 +20,42 @@ constexpr std::string_view decimal_digits = "0123456789";
 /// LENIENT: an invalid byte becomes '?'.
 Result<std::string> recode(std::string_view bytes, const std::string& encoding, bool lenient) {
     std::string input(bytes);
-    std::string output(4 * input.size() + 4, '\0');
+    std::string output;
     iconv_t converter = ::iconv_open("UTF-8", encoding.c_str());
     if (reinterpret_cast<std::intptr_t>(converter) == -1) {
         return fail(
             ErrorKind::invalid_config,
             fmt::format(R"(unknown encoding "{}"; see "iconv --list")", printable(encoding)));
     }
+    output.reserve(input.size());
     char* from = input.data();
-    char* to = output.data();
     std::size_t left = input.size();
-    std::size_t room = output.size();
-    ::iconv(converter, &from, &left, &to, &room);
-    while (lenient && left > 0 && *from != '?') {
-        *from = '?';
-        ::iconv(converter, &from, &left, &to, &room);
+    // Returns whether it has stopped only because the buffer is full. Null flushes the state.
+    const auto convert = [&](char** source) {
+        std::array<char, 65536> buffer; // NOLINT(*-member-init): iconv fills it
+        char* to = buffer.data();
+        std::size_t room = buffer.size();
+        const bool failed = ::iconv(converter, source, &left, &to, &room) == SIZE_MAX;
+        output.append(buffer.data(), to);
+        return failed && errno == E2BIG;
+    };
+    while (left > 0) {
+        if (!convert(&from) && left > 0 && (!lenient || std::exchange(*from, '?') == '?')) {
+            break;
+        }
     }
-    ::iconv(converter, nullptr, nullptr, &to, &room);
+    convert(nullptr);
     ::iconv_close(converter);
     if (left > 0) {
         return fail(
             ErrorKind::invalid_config,
             fmt::format("byte {} is not valid {}", input.size() - left + 1, printable(encoding)));
     }
-    output.resize(output.size() - room);
-    while (output.starts_with(byte_order_mark)) {
-        output.erase(0, byte_order_mark.size());
+    std::size_t start = 0;
+    while (std::string_view(output).substr(start).starts_with(byte_order_mark)) {
+        start += byte_order_mark.size();
     }
+    output.erase(0, start);
     return output;
 }
 
@@ -124,6 +136,10 @@ Result<std::vector<std::string>> CsvReader::next_row() {
         const char next = take();
         if (next == '\n') {
             break;
+        }
+        if (next == separator_ && cells.size() == most_columns) {
+            return fail(ErrorKind::invalid_config,
+                        fmt::format("line {} has more than {} cells", line_, most_columns));
         }
         if (next == separator_) {
             cells.emplace_back();

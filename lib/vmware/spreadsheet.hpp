@@ -9,6 +9,10 @@
 
 namespace twinsite::vmware {
 
+/// Those of Excel.
+inline constexpr std::size_t most_columns = 16384;
+inline constexpr std::size_t most_rows = 1048576;
+
 /// Without an ENCODING: UTF-8, UTF-16 or UTF-32, otherwise Windows-1252. Drops a byte order mark.
 Result<std::string> to_utf8(std::string_view bytes, const std::string& encoding = {});
 

@@ -13,6 +13,8 @@ namespace twinsite::vmware {
 
 namespace {
 
+constexpr std::size_t most_vmx_lines = 20000;
+
 std::string vmx_value(std::string_view text) {
     return unescaped(text.starts_with('"') ? text.substr(1, text.find('"', 1) - 1)
                                            : trim(text.substr(0, text.find('#'))),
@@ -24,6 +26,10 @@ class VmxSettings {
 public:
     Status read(std::string_view text) {
         values_.clear();
+        if (static_cast<std::size_t>(std::ranges::count(text, '\n')) > most_vmx_lines) {
+            return fail(ErrorKind::invalid_config,
+                        fmt::format("it has more than {} lines", most_vmx_lines));
+        }
         std::size_t number = 0;
         for (const std::string_view raw : lines(text)) {
             ++number;
@@ -43,6 +49,7 @@ public:
     }
 
     [[nodiscard]] std::string text(const std::string& key, const std::string& fallback = {}) const {
+        asked_.insert(key);
         const auto found = values_.find(key);
         return found == values_.end() || found->second.empty() ? fallback : found->second;
     }
@@ -79,13 +86,28 @@ public:
         return names;
     }
 
+    /// Those that no other function has been asked for.
+    [[nodiscard]] std::map<std::string, std::string> unread() const {
+        auto rest = values_;
+        std::erase_if(rest, [&](const auto& each) { return asked_.contains(each.first); });
+        return rest;
+    }
+
 private:
     std::map<std::string, std::string> values_;
+    mutable std::set<std::string> asked_;
 };
 
-void add_vmx_drive(Machine& machine, const VmxSettings& vmx, const std::string& device) {
+/// By the name of the device: "scsi0:0", "ethernet1".
+using VmxBootDevices = std::map<std::string, BootDevice>;
+
+void add_vmx_drive(Machine& machine, VmxBootDevices& bootable, const VmxSettings& vmx,
+                   const std::string& device) {
     const std::string file = vmx.text(device + ".filename");
     const std::string type = to_lower(vmx.text(device + ".devicetype", "disk"));
+    if (type == "cdrom-image" && !file.empty() && file != "emptyBackingString") {
+        machine.omitted.push_back(fmt::format("the CD image {}", one_line(file, 200)));
+    }
     if (file.empty() || type.find("cdrom") != std::string::npos) {
         return;
     }
@@ -94,15 +116,50 @@ void add_vmx_drive(Machine& machine, const VmxSettings& vmx, const std::string& 
         return;
     }
     const std::string controller = device.substr(0, device.find(':'));
-    if (to_lower(vmx.text(device + ".sharing")) == "multi-writer" ||
-        to_lower(vmx.text(controller + ".sharedbus", "none")) != "none") {
-        machine.omitted.push_back(fmt::format("the sharing of {} with other VMs", one_line(file)));
-    }
-    if (const auto order = split(to_lower(vmx.text("bios.hddorder")), ", ");
-        !order.empty() && order.front() == device) {
-        machine.boot_disk = machine.disks.size();
-    }
+    note_disk_modes(machine, file, vmx.text(device + ".mode"),
+                    to_lower(vmx.text(device + ".sharing")) == "multi-writer" ||
+                        to_lower(vmx.text(controller + ".sharedbus", "none")) != "none");
+    bootable[device] = {false, machine.disks.size()};
     machine.disks.push_back({.file = file, .ide = device.starts_with("ide")});
+}
+
+void read_vmx_boot_order(Machine& machine, const VmxBootDevices& bootable, const VmxSettings& vmx) {
+    auto names = split(to_lower(vmx.text("bios.bootorder")), ", ");
+    const auto disks = split(to_lower(vmx.text("bios.hddorder")), ", ");
+    const auto at = names.insert(std::ranges::find(names, "hdd"), disks.begin(), disks.end());
+    const bool names_a_disk = std::any_of(
+        at, at + std::ssize(disks), [&](const auto& name) { return bootable.contains(name); });
+    std::vector<BootDevice> order;
+    for (const std::string& name : names) {
+        if (const auto device = bootable.find(name); device != bootable.end()) {
+            order.push_back(device->second);
+        } else if (name == "hdd" && !names_a_disk && !machine.disks.empty()) {
+            order.push_back({false, 0});
+        }
+    }
+    set_boot_order(machine, std::move(order));
+}
+
+/// Whatever has not been read is a device or a setting that the new VM does not get.
+void note_vmx_omissions(Machine& machine, const VmxSettings& vmx) {
+    const auto imported = split("scsi nvme sata ide ethernet");
+    const auto replaced = split("pcibridge vmci svga hpet ehci usb");
+    for (const auto& [key, value] : vmx.unread()) {
+        const std::string device = key.substr(0, key.find('.'));
+        const std::string kind = device.substr(0, device.find_first_of("0123456789:_"));
+        const std::string present = vmx.text(device + ".present");
+        if (std::ranges::count(replaced, kind) > 0) {
+            continue;
+        }
+        // VMware adds this drive unless it is turned off.
+        if ((key == device + ".present" && parse_boolean(value).value_or(true)) ||
+            (key == "floppy0.filename" && present.empty())) {
+            machine.omitted.push_back("the device " + printable(device));
+        } else if (present.empty() || (parse_boolean(present).value_or(true) &&
+                                       std::ranges::count(imported, kind) > 0)) {
+            note_ignored_setting(machine, key, value);
+        }
+    }
 }
 
 Result<Nic> vmx_nic(const VmxSettings& vmx, const std::string& device) {
@@ -121,22 +178,19 @@ Result<Nic> vmx_nic(const VmxSettings& vmx, const std::string& device) {
 }
 
 Status add_vmx_devices(Machine& machine, const VmxSettings& vmx) {
+    VmxBootDevices bootable;
     for (const char* bus : {"scsi", "nvme", "sata", "ide"}) {
         const auto drives = TRY(vmx.devices(bus));
         for (const std::string& device : drives) {
-            add_vmx_drive(machine, vmx, device);
+            add_vmx_drive(machine, bootable, vmx, device);
         }
     }
     const auto cards = TRY(vmx.devices("ethernet"));
     for (const std::string& device : cards) {
+        bootable[device] = {true, machine.nics.size()};
         machine.nics.push_back(TRY(vmx_nic(vmx, device)));
     }
-    for (const char* kind : {"vtpm", "pcipassthru", "nvdimm"}) {
-        const auto others = TRY(vmx.devices(kind));
-        for (const std::string& device : others) {
-            machine.omitted.push_back("the device " + device);
-        }
-    }
+    read_vmx_boot_order(machine, bootable, vmx);
     return {};
 }
 
@@ -176,10 +230,14 @@ Result<Machine> parse_vmx(std::string_view bytes) {
     machine.memory_mib = TRY(vmx.number("memsize"));
     machine.cpus = TRY(vmx.number("numvcpus"));
     machine.cores_per_socket = TRY(vmx.number("cpuid.corespersocket", 0));
+    machine.states_cores = !vmx.text("cpuid.corespersocket").empty() &&
+                           vmx.text("cpuid.corespersocket.cookie").empty();
+    machine.genid = genid_of(vmx.text("vm.genid"), vmx.text("vm.genidx"));
     machine.uefi = TRY(is_uefi(vmx.text("firmware")));
     machine.secure_boot = TRY(vmx.flag("uefi.secureboot.enabled"));
     machine.windows = to_lower(vmx.text("guestos")).starts_with("win");
     TRY(add_vmx_devices(machine, vmx));
+    note_vmx_omissions(machine, vmx);
     return machine;
 }
 

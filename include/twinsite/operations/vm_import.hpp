@@ -21,6 +21,7 @@ struct ImportVmRequest {
     bool no_convert = false;     ///< copy the disks unchanged
     std::string work_dir = "/var/tmp";
     std::string firmware_volume{}; ///< as in AddVmRequest
+    std::string firmware{};        ///< bios, uefi or uefi-secure; "": as in the source
 };
 Result<Plan> plan(Environment& env, const ImportVmRequest& request);
 /// Only the VM's name. The cluster is locked after the conversion, which can take hours.

@@ -6,6 +6,7 @@
 #include <twinsite/site/xml.hpp>
 
 #include <cstdint>
+#include <set>
 
 namespace twinsite::vmware {
 
@@ -23,6 +24,12 @@ struct Nic {
     bool connected = true;
 };
 
+struct BootDevice {
+    bool is_nic = false;
+    std::size_t index = 0; ///< of the disk or the card
+    bool operator==(const BootDevice&) const = default;
+};
+
 struct Machine {
     std::int64_t memory_mib = 0;
     std::int64_t cpus = 1;
@@ -34,6 +41,11 @@ struct Machine {
     std::size_t boot_disk = 0;
     std::vector<Nic> nics{};
     std::vector<std::string> omitted{}; ///< what cannot be imported: "the device vtpm"
+    bool states_cores = false;          ///< the source has chosen CORES_PER_SOCKET
+    std::string genid{};                ///< as a UUID; "": none
+    /// As far as the source states it. Its first disk gives way to BOOT_DISK.
+    std::vector<BootDevice> boot_order{};
+    std::set<std::string> ignored_settings{}; ///< the names of those that are not imported
 
     /// As "vm add --firmware" takes it.
     [[nodiscard]] const char* firmware() const {
@@ -53,6 +65,14 @@ Result<std::vector<Checksum>> parse_manifest(std::string_view bytes);
 
 /// Decodes |22 in a VMX file, or %22 in a URL.
 std::string unescaped(std::string_view text, char escape);
+/// Of vm.genid and vm.genidX, so that the guest sees the same 16 bytes. "" if there is none.
+std::string genid_of(std::string_view low, std::string_view high);
+/// Sets the boot order, and the boot disk with it.
+void set_boot_order(Machine& machine, std::vector<BootDevice> order);
+/// Notes what the disk FILE loses of its MODE, and of being SHARED.
+void note_disk_modes(Machine& machine, const std::string& file, std::string_view mode, bool shared);
+/// Adds KEY to the ignored settings, unless it is off or is VMware's own bookkeeping.
+void note_ignored_setting(Machine& machine, std::string_view key, std::string_view value);
 /// FIRMWARE is "bios", "efi" or "".
 Result<bool> is_uefi(std::string_view firmware);
 /// Accepts colons, hyphens or no separators. "" stays "".

@@ -20,7 +20,7 @@ struct InventoryVm {
     std::vector<std::string> locations{}; ///< its host, cluster and data center
 };
 
-/// BYTES is a CSV file. ENCODING is a name that iconv(3) knows, or "" to detect it.
+/// BYTES is an XLSX or CSV file. ENCODING is a name that iconv(3) knows, or "" to detect it.
 /// Error invalid_config, with the line and the column.
 Result<std::vector<InventoryVm>> parse_vinfo(std::string_view bytes,
                                              const std::string& encoding = {});

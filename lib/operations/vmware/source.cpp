@@ -89,12 +89,12 @@ Status check_self_contained(Environment& env, const std::string& file, const std
     return damaged_source(name + " is not a VMDK disk, or refers to other files");
 }
 
-Status list_directory(VmwareSource& source) {
+Status list_directory(VmwareSource& source, const SourcePath& subdirectory = {}) {
     std::error_code error;
     for (const auto& entry :
-         std::filesystem::directory_iterator(source.path.parent_path(), error)) {
+         std::filesystem::directory_iterator(source.path.parent_path() / subdirectory, error)) {
         std::error_code no_size;
-        source.members[entry.path().filename()] =
+        source.members[subdirectory / entry.path().filename()] =
             static_cast<std::int64_t>(entry.file_size(no_size));
     }
     return error ? fail(error_from_errno(error.value(), "cannot list its directory")) : Status();
@@ -178,6 +178,21 @@ std::vector<std::string> members_of(const VmwareSource& source, const vmware::Di
     return {};
 }
 
+/// Only those below the descriptor's. One that cannot be listed leaves its disk missing.
+void list_disk_directories(VmwareSource& source) {
+    std::set<SourcePath> directories;
+    for (const vmware::Disk& disk : source.machine.disks) {
+        for (const std::string& file : {disk.file, vmware::unescaped(disk.file, '%')}) {
+            directories.insert(SourcePath(file).lexically_normal().parent_path());
+        }
+    }
+    for (const SourcePath& directory : directories) {
+        if (!directory.empty() && directory.is_relative() && *directory.begin() != "..") {
+            static_cast<void>(list_directory(source, directory));
+        }
+    }
+}
+
 Status open_package(Environment& env, VmwareSource& source) {
     const bool packed = source.kind == VmwareSource::Kind::ova;
     source.descriptor = source.path.filename();
@@ -189,6 +204,9 @@ Status open_package(Environment& env, VmwareSource& source) {
         return damaged_source(envelope.error().in(source.descriptor.string()).message);
     }
     source.machine = TRY(vmware::parse_ovf(*envelope));
+    if (!packed) {
+        list_disk_directories(source);
+    }
     for (const vmware::Disk& disk : source.machine.disks) {
         if (disk.file.empty()) {
             continue;

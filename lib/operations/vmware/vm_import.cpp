@@ -1,6 +1,7 @@
 // `vm import`: convert into local files, which changes nothing in the cluster, and then run the
 // steps of `vm add` with those files as images.
 #include "lib/operations/core/records.hpp"
+#include "lib/operations/networks/network_hosts.hpp"
 #include "lib/operations/provision/stages.hpp"
 #include "lib/operations/storage/driver.hpp"
 #include "lib/operations/vmware/source.hpp"
@@ -51,15 +52,43 @@ Status override_hardware(vmware::Machine& machine, const ImportVmRequest& reques
     if (request.boot_disk > 0) {
         machine.boot_disk = static_cast<std::size_t>(request.boot_disk - 1);
     }
+    if (!request.firmware.empty()) {
+        machine.uefi = request.firmware != "bios";
+        machine.secure_boot = request.firmware == "uefi-secure";
+    }
     machine.memory_mib = request.memory_mib > 0 ? request.memory_mib : machine.memory_mib;
     machine.cpus = request.cpus > 0 ? request.cpus : machine.cpus;
     return {};
 }
 
+/// A port group that is named like a network needs no option.
+Result<std::vector<std::string>> bridges_for(const site::Topology& topology,
+                                             const std::vector<vmware::Nic>& nics,
+                                             const ImportVmRequest& request) {
+    std::vector<std::string> mappings = request.networks;
+    for (const vmware::Nic& nic : nics) {
+        const auto maps_it = [&](const std::string& mapping) {
+            return mapping.substr(0, mapping.rfind('=')) == nic.network;
+        };
+        for (const site::Network& network : topology.networks) {
+            if (to_lower(network.name) == to_lower(nic.network) &&
+                std::ranges::none_of(mappings, maps_it)) {
+                mappings.push_back(nic.network + "=" + network.name);
+            }
+        }
+    }
+    auto bridges = TRY(vmware::map_networks(nics, mappings, request.bridge));
+    for (std::string& name : bridges) {
+        name = bridge_called(topology, name);
+    }
+    return bridges;
+}
+
 Result<ImportJob> prepare_import(Environment& env, const ImportVmRequest& request) {
     VmwareSource source = TRY(open_vmware_source(env, request.source));
     TRY(override_hardware(source.machine, request));
-    auto bridges = TRY(vmware::map_networks(source.machine.nics, request.networks, request.bridge));
+    const site::Topology topology = TRY(load_topology(env));
+    auto bridges = TRY(bridges_for(topology, source.machine.nics, request));
     std::int64_t bytes = 0;
     for (const vmware::Disk& disk : source.machine.disks) {
         bytes += disk.bytes;
@@ -69,10 +98,8 @@ Result<ImportJob> prepare_import(Environment& env, const ImportVmRequest& reques
     if (error) {
         return fail(error_from_errno(error.value(), "--work-dir " + one_line(request.work_dir)));
     }
-    std::string first_disk = with_default_image(TRY(load_topology(env)), request.lun, request.name);
-    if (!request.lun.empty() && first_disk == request.lun) {
-        first_disk += "/" + request.name;
-    }
+    std::string first_disk =
+        request.lun.empty() ? "" : default_disk_name(topology, request.lun, request.name);
     return ImportJob{request, std::move(source), std::move(bridges),
                      ImportWorkspace(env, parent / ("twinsite-import-" + request.name), bytes),
                      std::move(first_disk)};
@@ -112,6 +139,11 @@ void describe_import(Environment& env, const ImportJob& job) {
     }
     for (const std::string& what : machine.omitted) {
         env.reporter.warning("warning: not imported: " + what);
+    }
+    if (!machine.ignored_settings.empty()) {
+        env.reporter.warning(one_line(fmt::format("warning: not imported: the settings {}",
+                                                  fmt::join(machine.ignored_settings, ", ")),
+                                      16384));
     }
     env.reporter.result("source", json);
 }

@@ -84,6 +84,82 @@ TEST(VmwareMachine, ovf_settings) {
     }
 }
 
+std::string ovf_item(int id, int type, const std::string& more) {
+    return fmt::format("<Item><InstanceID>{}</InstanceID><ResourceType>{}</ResourceType>{}</Item>",
+                       id, type, more);
+}
+
+TEST(VmwareMachine, whatever_is_left_out_is_named) {
+    for (const auto& [item, expected] : std::map<std::string, std::string>{
+             {ovf_item(90, 1, "<ResourceSubType>vmware.pci.passthrough.x</ResourceSubType>"),
+              "pci"},
+             {ovf_item(90, 32768, "<ElementName>Future</ElementName>"), "the device Future"},
+             {ovf_item(90, 15, "<HostResource>ovf:/file/iso</HostResource>"), "the CD image"},
+             {ovf_item(90, 21, ""), "the serial port"}}) {
+        EXPECT_THAT(described(ovf_with({{"<vmw:Config", item + "<vmw:Config"}})),
+                    HasSubstr(expected));
+    }
+    EXPECT_THAT(
+        described(ovf_with({{"</VirtualSystem>", "<ProductSection/><ProductSection><Property/>"
+                                                 "</ProductSection></VirtualSystem>"}})),
+        HasSubstr("OVF properties"));
+    EXPECT_THAT(described(vmx_with("scsi0:0.mode=independent-nonpersistent")),
+                HasSubstr("the mode"));
+    EXPECT_THAT(described(vmx_with("future0.present=TRUE")), HasSubstr("the device future0"));
+    const auto settings = vmx_with("vhv.enable=TRUE\nsched.cpu.min=0\nsched.mem.min=512\n"
+                                   "serial0.present=FALSE\nserial0.fileName=x");
+    EXPECT_THAT(settings.value().ignored_settings,
+                ::testing::ElementsAre("sched.mem.min", "vhv.enable"));
+}
+
+TEST(VmwareMachine, cards_and_boot_devices_keep_their_order) {
+    const auto card = [](int id, int slot) {
+        return ovf_item(
+            id, 10,
+            fmt::format("<AddressOnParent>{0}</AddressOnParent><Connection>n{0}</Connection>",
+                        slot));
+    };
+    const Machine machine =
+        ovf_with({{"<vmw:Config", card(91, 2) + card(92, 1) + "<vmw:Config"},
+                  {"</VirtualSystem>", "<BootOrderSection instanceId='91'/></VirtualSystem>"}})
+            .value();
+    EXPECT_THAT(described(machine), HasSubstr("n1 ; n2 ; VM Network"));
+    EXPECT_EQ(machine.boot_order, (std::vector<BootDevice>{{true, 1}}));
+    EXPECT_EQ(
+        vmx_with("bios.bootOrder=cdrom,hdd,ethernet1\nbios.hddOrder=sata0:9,ide0:0")->boot_order,
+        (std::vector<BootDevice>{{false, 1}, {true, 1}}));
+}
+
+TEST(VmwareMachine, the_guest_keeps_its_generation_id) {
+    // Its memory holds the bytes 00 to 0f.
+    EXPECT_EQ(vmx_with("vm.genid=506097522914230528\nvm.genidX=1084818905618843912")->genid,
+              "03020100-0504-0706-0809-0a0b0c0d0e0f");
+    EXPECT_EQ(genid_of("-1", "0"), "ffffffff-ffff-ffff-0000-000000000000");
+    EXPECT_EQ(vmx_with("")->genid, "");
+}
+
+TEST(VmwareMachine, other_valid_forms_of_ovf) {
+    const std::string plain = described(ovf_with({}));
+    EXPECT_EQ(described(ovf_with({{"<VirtualSystem ", "<VirtualSystemCollection><VirtualSystem "},
+                                  {"</Envelope>", "</VirtualSystemCollection></Envelope>"}})),
+              plain);
+    EXPECT_EQ(ovf_with({{"8388608", "${app.size}"},
+                        {"</VirtualSystem>", "<ProductSection class='app'><Property key='size' "
+                                             "value='4096'/></ProductSection></VirtualSystem>"}})
+                  ->disks.at(1)
+                  .bytes,
+              4096);
+    EXPECT_THAT(described(ovf_with({{"00:50:56:AA:00:01", ""},
+                                    {"</VirtualSystem>",
+                                     "<Machine><Hardware><Firmware type='EFI64'/><Network><Adapter "
+                                     "slot='0' enabled='false'/><Adapter slot='1' enabled='true' "
+                                     "MACAddress='080027010203'/></Network></Hardware></Machine>"
+                                     "</VirtualSystem>"}})),
+                ::testing::AllOf(HasSubstr("uefi;"), HasSubstr("VM Network 08:00:27:01:02:03")));
+    EXPECT_THAT(described(parse_ovf({"Envelope", {}, {{"Content", {}, {}}}})),
+                HasSubstr("OVF 0.9"));
+}
+
 TEST(VmwareMachine, an_appliance_has_its_default_size) {
     std::string items;
     for (const int size : {64, 128, 256}) {
