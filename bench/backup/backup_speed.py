@@ -75,6 +75,33 @@ def peak_mib(line: str) -> float:
     return peak / 1024
 
 
+def measure_restore() -> None:
+    """Both end with the image on disk. qemu-img reads a qcow2 file, and verifies nothing."""
+    restore = "twinsite restore red --from /backups --to /backups/restored --yes"
+    sh("qemu-img convert -O qcow2 /dev/vg0/red /backups/red.qcow2")
+    seconds = []
+    for line in (restore, "qemu-img convert -t writeback -O raw /backups/red.qcow2 /backups/restored"):
+        sh("rm -f /backups/restored; sync; echo 1 >/proc/sys/vm/drop_caches")
+        seconds.append(sh(line))
+    sh("rm /backups/restored /backups/red.qcow2")
+    print(f"restore: {seconds[0]:.1f} s, {seconds[0] / seconds[1]:.2f} times qemu-img convert (aim: 1.2), "
+          f"in {peak_mib(restore):.0f} MiB (aim: 200)")
+    sh("rm /backups/restored")
+
+
+def measure_single_file(data_mib: int) -> None:
+    """Counts what the mount fetches from the store, including the manifest."""
+    new_volume(100 * 1024, 0)
+    sh(f"""mkdir -p tree/etc mount; echo small >tree/etc/file; openssl rand {data_mib * MIB} >tree/bulk; modprobe fuse
+           mkfs.ext4 -q -O ^has_journal -T largefile4 -d tree /dev/drbd0; rm -r tree; {BACKUP}""")
+    with subprocess.Popen("twinsite restore red --from /backups --mount mount".split(), stdout=subprocess.DEVNULL) as mount:
+        sh("""timeout 60 sh -c 'until ls mount/*.img; do sleep 0.2; done'
+              debugfs -c -R 'cat /etc/file' mount/*.img | grep small""")
+        read = int(Path(f"/proc/{mount.pid}/io").read_text().split()[1])
+        mount.terminate()
+    print(f"one file of 100 GiB: {read / MIB:.0f} MiB read, {read / (100 * 1024 * MIB):.3%} (aim: 1 %)")
+
+
 def main() -> None:
     mib, rounds = map(int, sys.argv[1:])
     set_up(mib)
@@ -90,11 +117,13 @@ def main() -> None:
     print(f"full backup: {ours / min(others):.2f} times the faster tool (aim: 1.3)")
     sh("rm -rf /backups/*")
     print(f"memory: {peak_mib(BACKUP):.0f} MiB (aim: 200)")
+    measure_restore()
     write(mib // 2 + 3, -(-mib // 100))
     before = disk_reads()
     sh(BACKUP)
     print(f"1 % changed: {(disk_reads() - before) / (mib * MIB):.1%} read, including LVM's metadata (aim: 3 %)")
     print(f"nothing changed: {sh(BACKUP):.1f} s, the fixed cost of every backup")
+    measure_single_file(100)
     new_volume(2 * 1024 * 1024, 100)
     print(f"memory, sparse 2 TiB: {peak_mib(BACKUP):.0f} MiB, incremental {peak_mib(BACKUP):.0f} MiB (aim: 200)")
 

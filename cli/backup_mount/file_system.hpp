@@ -3,6 +3,7 @@
 
 #include <twinsite/backup/blocks.hpp>
 
+#include <memory>
 #include <vector>
 
 namespace twinsite::backup {
@@ -15,5 +16,10 @@ std::string file_name_of(const Image& image);
 Status serve_images(const std::string& directory, const std::vector<Image>& images,
                     const std::function<Status()>& mounted,
                     const std::function<void(const Error&)>& on_error);
+
+/// The same on a thread of its own, for every user who can reach DIRECTORY, while the result
+/// exists.
+Result<std::shared_ptr<void>> share_images(const std::string& directory,
+                                           const std::vector<Image>& images);
 
 } // namespace twinsite::backup

@@ -101,8 +101,23 @@ void add_clone_command(Command& clone) {
     add_freeze_options(clone, request.freeze);
 }
 
+void add_calendar_options(Command& command, operations::BackupRequest& request) {
+    for (const auto& [name, count, period] :
+         {std::tuple("--keep-daily", &request.keep_daily, "days"),
+          std::tuple("--keep-weekly", &request.keep_weekly, "weeks"),
+          std::tuple("--keep-monthly", &request.keep_monthly, "months")}) {
+        command.options.push_back(
+            {.names = name,
+             .target = count,
+             .help = fmt::format("Keep the last backup of each of so many {}", period),
+             .range = {{1, 100000}},
+             .excludes = {"--scheduled"}});
+    }
+}
+
 void add_backup_command(Command& command) {
     auto& request = command.runs<operations::BackupRequest>({.immediate = true});
+    request.mount = backup::share_images;
     command.options = {
         subject_option(request.subject, false),
         {"--to", &request.to,
@@ -124,6 +139,7 @@ void add_backup_command(Command& command) {
          .target = &request.scheduled,
          .help = "Back up the VMs that are due according to the topology",
          .excludes = {"SUBJECT", "--to", "--keep", "--bandwidth", "--prune-only"}}};
+    add_calendar_options(command, request);
     add_freeze_options(command, request.freeze);
     command.writes_data = [&] { return request.to == "-"; };
     command.validate = [&](Context& context) -> std::string {
@@ -131,7 +147,7 @@ void add_backup_command(Command& command) {
             return request.subject.empty() ? "SUBJECT is required" : "--to is required";
         }
         if (request.to == "-" &&
-            (context.json || request.keep != 0 || ::isatty(STDOUT_FILENO) == 1)) {
+            (context.json || !request.retention().keeps_all() || ::isatty(STDOUT_FILENO) == 1)) {
             return "--to - writes the raw image of a single disk to a pipe or file, without --keep "
                    "and --output";
         }
@@ -205,6 +221,32 @@ void add_recreation_options(Command& command, operations::RestoreRequest& reques
         {"--no-start", &request.no_start, "Leave the VMs that are added stopped"});
 }
 
+void add_test_options(Command& command, operations::RestoreRequest& request) {
+    request.mount = backup::share_images;
+    command.options.insert(
+        command.options.end(),
+        {{.names = "--test",
+          .target = &request.test,
+          .help = "Only verify the backup, and boot it without networks",
+          .excludes = {"--to", "--list", "--verify", "--config-to", "--mount", "--as", "--all"}},
+         {.names = "--check",
+          .target = &request.trial.check,
+          .help = "Succeeds once the test guest works (default: ask its guest agent)",
+          .type = "PROGRAM",
+          .needs = {"--test"}},
+         {.names = "--boot-timeout",
+          .target = &request.trial.timeout,
+          .help = "Time allowed for the test guest (default: 600)",
+          .type = "SECONDS",
+          .range = {{1, 86400}},
+          .needs = {"--test"}},
+         {.names = "--memory",
+          .target = &request.trial.memory_mib,
+          .help = "Maximum memory of the test guest",
+          .size = true,
+          .needs = {"--test"}}});
+}
+
 void add_restore_command(Command& command) {
     auto& request = command.runs<operations::RestoreRequest>();
     auto& query = command.values<operations::BackupQuery>();
@@ -242,11 +284,14 @@ void add_restore_command(Command& command) {
          .type = "DIRECTORY",
          .excludes = {"--to", "--list", "--verify", "--config-to"}}};
     add_recreation_options(command, request);
+    add_test_options(command, request);
     command.validate = [&](Context& context) -> std::string {
         if (request.subject.empty() && !query.list && !request.all) {
             return "SUBJECT is required";
         }
-        request.recreate = !request.all && operations::is_for_deleted_vm(context.env, request);
+        context.env.options.yes |= request.test && !context.env.options.dry_run;
+        request.recreate =
+            !request.all && !request.test && operations::is_for_deleted_vm(context.env, request);
         if (!query.config_to.empty() && context.env.options.dry_run) {
             return "--config-to excludes --dry-run";
         }

@@ -53,6 +53,8 @@ Exit list_names(const Context& context, const std::string& kind) {
                 }
             }
         }
+    } else if (kind == "network") {
+        print_names(topology.networks);
     } else if (kind == "lun") {
         print_names(topology.luns);
     } else {
@@ -148,11 +150,12 @@ void add_internal_commands(Command& root) {
 
     Command& names = root.command("names", "");
     auto& kind = names.values<std::string>();
-    names.options = {{.names = "KIND",
-                      .target = &kind,
-                      .help = "What to list",
-                      .required = true,
-                      .choices = {"site", "node", "storage", "pdu", "lun", "volume", "vm"}}};
+    names.options = {
+        {.names = "KIND",
+         .target = &kind,
+         .help = "What to list",
+         .required = true,
+         .choices = {"site", "node", "storage", "pdu", "lun", "volume", "vm", "network"}}};
     names.action = [&kind](Context& context) { return list_names(context, kind); };
 }
 

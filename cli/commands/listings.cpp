@@ -4,6 +4,7 @@
 #include <twinsite/base/table.hpp>
 #include <twinsite/base/text.hpp>
 #include <twinsite/operations/listings.hpp>
+#include <twinsite/operations/networks.hpp>
 #include <twinsite/site/hardware.hpp>
 
 #include <fmt/format.h>
@@ -31,7 +32,7 @@ std::string listed_text(const Json& value, const std::string& key) {
         return value.is_string() ? one_line(value.get<std::string>()) : "";
     }
     const auto number = value.get<std::int64_t>();
-    if (key == "time" || key == "on_node_since" || key == "last_backup") {
+    if (key == "time" || key == "on_node_since" || key.starts_with("last_")) {
         return local_time(number);
     }
     if (key.ends_with("_mib")) {
@@ -130,6 +131,8 @@ void declare_vm_show(Command& command) {
                                 {"On shutdown", "on_shutdown"},
                                 {"Failed actions", "failures"},
                                 {"Last backup", "last_backup"},
+                                {"Last test restore", "last_restore_test"},
+                                {"Last off-site backup", "last_offsite_backup"},
                                 {"Domain XML", "config"},
                                 {"Memory", "memory_mib"},
                                 {"CPUs", "cpus"},
@@ -236,6 +239,16 @@ void add_listing_commands(Command& root) {
         print_lun_listing;
     declare_volume_list(
         root.command("volume", "").command("list", "List the volumes and their VMs"));
+    root.command("network", "").command("list", "List the networks and their VMs").action =
+        [](Context& context) -> Result<Exit> {
+        return print_listing(context, TRY(operations::list_networks(context.env)), "networks",
+                             {{"NAME", "name"},
+                              {"BRIDGE", "bridge"},
+                              {"UPLINK", "uplink"},
+                              {"VLAN", "vlan"},
+                              {"GUEST BRIDGE", "guest_bridge"},
+                              {"VMS", "vms"}});
+    };
     declare_node_list(root.command("node", "").command("list", "List the nodes and their memory"));
 }
 

@@ -104,6 +104,7 @@ void add_grant_commands(Command& root);
 void add_internal_commands(Command& root);
 void add_journal_commands(Command& root);
 void add_listing_commands(Command& root);
+void add_network_commands(Command& root);
 void add_power_commands(Command& root);
 void add_provision_commands(Command& root);
 void add_status_commands(Command& root);

@@ -212,8 +212,9 @@ void declare_commands(Invocation& all) {
          .show_default = true}};
     for (const auto add :
          {add_status_commands, add_topology_commands, add_provision_commands, add_listing_commands,
-          add_vm_control_commands, add_cluster_commands, add_power_commands, add_disk_commands,
-          add_grant_commands, add_alert_commands, add_journal_commands, add_internal_commands}) {
+          add_vm_control_commands, add_cluster_commands, add_network_commands, add_power_commands,
+          add_disk_commands, add_grant_commands, add_alert_commands, add_journal_commands,
+          add_internal_commands}) {
         add(all.root);
     }
 }

@@ -12,8 +12,8 @@ from .cache import link, locked
 from .layout import CACHE
 from .process import run
 
-PACKAGES = ["curl", "fuse3", "mdadm", "multipath-tools", "nfs-kernel-server", "ovmf", "sg3-utils", "sqlite3", "swtpm",
-            "swtpm-tools"]
+PACKAGES = ["curl", "fuse3", "mdadm", "multipath-tools", "nfs-kernel-server", "openvswitch-switch", "ovmf", "sg3-utils",
+            "sqlite3", "swtpm", "swtpm-tools"]
 
 
 def key(suite: str | None = None) -> str:
@@ -45,6 +45,8 @@ def ensure(suite: str | None = None) -> Path:
             run("rm", "-rf", "--one-file-system", partial, timeout=300)
             copy_with_packages(plain, partial, PACKAGES)
             (partial / "usr/sbin/policy-rc.d").unlink()
+            for enabled in partial.glob("etc/systemd/system/*/openvswitch-switch.service"):
+                enabled.unlink()  # the step that needs it starts it
             shutil.copyfile(plain / "etc/hosts", partial / "etc/hosts")
             partial.rename(full)
     if suite in (None, root.machine_suite()):

@@ -2,6 +2,7 @@
 #include <twinsite/base/format_version.hpp>
 #include <twinsite/base/text.hpp>
 
+#include <fmt/chrono.h>
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -372,16 +373,33 @@ Result<Store::Added> Store::add(const Contents& contents, bool full) {
 }
 
 Status Store::prune(std::size_t keep) {
+    return retain({.newest = static_cast<std::int64_t>(keep)});
+}
+
+Status Store::retain(const Retention& retention) {
     const auto all = TRY(numbers());
-    const std::size_t going = keep == 0 ? 0 : all.size() - std::min(keep, all.size());
-    std::set<std::string> needed;
-    for (std::size_t i = going; i < all.size(); ++i) {
-        const StoredBackup kept = TRY(load(all[i]).map_error([](Error error) {
+    const auto load_intact = [this](std::int64_t number) {
+        return load(number).map_error([](Error error) {
             if (error.kind == ErrorKind::protocol && !is_newer_format(error)) {
                 error.message += "; nothing is pruned until you repair or delete that file";
             }
             return error;
-        }));
+        });
+    };
+    std::vector<std::chrono::sys_days> dates(all.size());
+    for (std::size_t i = 0; retention.by_calendar() && i < all.size(); ++i) {
+        const std::int64_t time = TRY(load_intact(all[i])).outline.time;
+        dates[i] += std::chrono::days((time + fmt::localtime(time).tm_gmtoff) / (24L * 3600));
+    }
+    const std::vector<bool> is_kept = kept_backups(dates, retention);
+    std::vector<std::int64_t> going;
+    std::set<std::string> needed;
+    for (std::size_t i = 0; i < all.size(); ++i) {
+        if (!is_kept[i]) {
+            going.push_back(all[i]);
+            continue;
+        }
+        const StoredBackup kept = TRY(load_intact(all[i]));
         needed.merge(digests_in(kept.outline));
         for (const Image& image : kept.images) {
             for (std::int64_t block = 0; block < image.blocks(); ++block) {
@@ -389,14 +407,14 @@ Status Store::prune(std::size_t keep) {
             }
         }
     }
-    for (std::size_t i = 0; i < going; ++i) {
-        if (const auto old = load(all[i]);
+    for (const std::int64_t number : going) {
+        if (const auto old = load(number);
             !old && (is_newer_format(old.error()) || old.error().kind != ErrorKind::protocol)) {
             return fail(old.error());
         }
     }
-    for (std::size_t i = 0; i < going; ++i) {
-        TRY(change({"remove", manifest_path(all[i])}));
+    for (const std::int64_t number : going) {
+        TRY(change({"remove", manifest_path(number)}));
     }
     return for_each_block([&](const std::string& digest) {
         return needed.contains(digest) ? Status() : change({"remove", block_path(digest)});

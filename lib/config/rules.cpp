@@ -178,6 +178,18 @@ void check_rules(ObjectReader& object, const site::Vm& vm, Findings& findings) {
     }
 }
 
+void check_rules(ObjectReader& object, const site::Network& network, Findings& findings) {
+    constexpr std::size_t longest_interface_name = 15;
+    if (network.bridge.empty() == network.uplink.empty()) {
+        findings.add("schema-invalid", object.at("bridge"),
+                     "a network needs either \"bridge\" or \"uplink\"", "Set one of them.");
+    } else if (network.has_own_bridge() && network.guest_bridge().size() > longest_interface_name) {
+        findings.add("schema-invalid", object.at(network.vlan > 0 ? "vlan" : "uplink"),
+                     fmt::format("{} is too long for the name of a bridge", network.guest_bridge()),
+                     "Give the network a name of at most 12 characters.");
+    }
+}
+
 void check_rules(ObjectReader& object, const site::Policy& policy, Findings& findings) {
     if (!policy.vm_follows_lun && !policy.overflow) {
         findings.add("schema-invalid", object.at("overflow"),

@@ -22,6 +22,7 @@ void check_rules(ObjectReader& object, const site::Vm& vm, Findings& findings);
 void check_rules(ObjectReader& object, const site::Policy& policy, Findings& findings);
 void check_rules(ObjectReader& object, const site::Witness& witness, Findings& findings);
 void check_rules(ObjectReader& object, const site::BackupSchedule& backup, Findings& findings);
+void check_rules(ObjectReader& object, const site::Network& network, Findings& findings);
 template <typename Other>
 void check_rules(ObjectReader& /*object*/, const Other& /*free*/, Findings& /*findings*/) {}
 

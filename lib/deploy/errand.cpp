@@ -232,7 +232,8 @@ NLOHMANN_JSON_SERIALIZE_ENUM(Copy, {{Copy::unknown, "unknown"},
 NLOHMANN_JSON_SERIALIZE_ENUM(Promoted, {{Promoted::no, "no"},
                                         {Promoted::partly, "partly"},
                                         {Promoted::yes, "yes"}})
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Interface, name, bridge, addresses, alternative_names)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(Interface, name, bridge, addresses,
+                                                alternative_names, expiring_addresses)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(StoragePool, name, free_mib)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Inventory, cpus, kvm, lacks_qemu_iscsi, lacks_tgt, interfaces,
                                    interface_error, pools, pool_error)

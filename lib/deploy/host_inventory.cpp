@@ -2,6 +2,7 @@
 
 #include <twinsite/base/json_input.hpp>
 #include <twinsite/base/text.hpp>
+#include <twinsite/deploy/guest_networks.hpp>
 
 #include <fmt/format.h>
 #include <unistd.h>
@@ -26,6 +27,9 @@ Interface interface_from(const nlohmann::json& link) {
             interface.addresses.push_back(fmt::format("{}/{}",
                                                       address.at("local").get<std::string>(),
                                                       address.at("prefixlen").get<int>()));
+            if (address.value("dynamic", false)) {
+                interface.expiring_addresses.push_back(interface.addresses.back());
+            }
         }
     }
     return interface;
@@ -33,8 +37,7 @@ Interface interface_from(const nlohmann::json& link) {
 
 Result<std::vector<Interface>> list_interfaces(process::CommandRunner& runner,
                                                const Deadline& deadline) {
-    const std::string text =
-        TRY(runner.run_ok({{"ip", "-json", "-details", "address"}, {}, {}}, deadline));
+    const std::string text = TRY(runner.run_ok({list_links().argv, {}, {}}, deadline));
     try {
         std::vector<Interface> interfaces;
         for (const auto& link : parse_json<nlohmann::json>(text)) {

@@ -109,7 +109,7 @@ bool multipath_list_has(const MultipathSection& section, const std::string& list
 /// "" if there is none. An exception counts only for entries of its own kind.
 std::string blacklist_conflict(const MultipathSection& section, const MultipathSections& all,
                                const std::set<std::string>& wwids) {
-    // Paths get any free name. Entries for the host's first disks are usual, and do no harm.
+    // Paths get any free name. Entries for the host's first disks are usual.
     std::vector<std::pair<std::string, std::string>> traits{
         {"devnode", "sdx"},
         {"protocol", "scsi:iscsi"},
@@ -125,6 +125,23 @@ std::string blacklist_conflict(const MultipathSection& section, const MultipathS
             return fmt::format("blacklists the {} {}: narrow that entry, or add one of the same "
                                "kind to blacklist_exceptions",
                                trait.first, trait.second);
+        }
+    }
+    return {};
+}
+
+/// The same for the names from sdaa to sdzz, which a host with many volumes reaches.
+std::string hidden_later_path(const MultipathSection& section, const MultipathSections& all) {
+    for (int i = 0; section.name == "blacklist" && i < 26 * 26; ++i) {
+        const std::string name{'s', 'd', static_cast<char>('a' + i / 26),
+                               static_cast<char>('a' + i % 26)};
+        if (multipath_list_has(section, "blacklist", "devnode", name) &&
+            std::ranges::none_of(all, [&](const MultipathSection& other) {
+                return multipath_list_has(other, "blacklist_exceptions", "devnode", name);
+            })) {
+            return fmt::format("also blacklists {}, so a host with many volumes loses paths: end "
+                               "that devnode entry with $, as in \"^sda$\"",
+                               name);
         }
     }
     return {};
@@ -224,6 +241,11 @@ std::vector<Check> check_multipath_files(const MultipathHost& host,
     for (const MultipathSection& section : sections) {
         auto conflicts = setting_conflicts(section, host.daemon_runs, wwids);
         conflicts.push_back(blacklist_conflict(section, sections, wwids));
+        if (const std::string later =
+                conflicts.back().empty() ? hidden_later_path(section, sections) : "";
+            !later.empty()) {
+            add(Verdict::warning, section.file, later);
+        }
         std::erase(conflicts, "");
         for (const std::string& conflict : conflicts) {
             add(Verdict::error, section.file, conflict);

@@ -4,6 +4,8 @@
 
 #include <arpa/inet.h>
 
+#include <algorithm>
+
 namespace twinsite::deploy {
 
 std::string packed_ip(const std::string& ip) {
@@ -42,21 +44,24 @@ std::vector<HostAddress> addresses_of(const Inventory& host) {
     for (const Interface& interface : host.interfaces) {
         for (const std::string& address : interface.addresses) {
             if (const auto parts = split(address, "/"); parts.size() == 2) {
-                all.push_back(
-                    {interface.name, parts[0], parse_integer(parts[1], 0, 128).value_or(128)});
+                all.push_back({interface.name, parts[0],
+                               parse_integer(parts[1], 0, 128).value_or(128),
+                               std::ranges::count(interface.expiring_addresses, address) > 0});
             }
         }
     }
+    std::ranges::stable_sort(all, {}, &HostAddress::expires);
     return all;
 }
 
 std::optional<HostAddress> address_next_to(const Inventory& host, const std::string& ip) {
+    std::optional<HostAddress> best;
     for (const HostAddress& address : addresses_of(host)) {
-        if (subnet_contains(address.network(), ip)) {
-            return address;
+        if (subnet_contains(address.network(), ip) && (!best || address.prefix > best->prefix)) {
+            best = address;
         }
     }
-    return std::nullopt;
+    return best;
 }
 
 std::optional<HostAddress> address_within(const Inventory& host, const std::string& network) {

@@ -18,14 +18,17 @@ struct HostAddress {
     std::string interface;
     std::string ip;
     std::int64_t prefix = 0;
+    bool expires = false;
 
     [[nodiscard]] std::string network() const { return ip + "/" + std::to_string(prefix); }
 };
 
+/// The static ones first.
 std::vector<HostAddress> addresses_of(const Inventory& host);
-/// The first address of HOST whose network contains IP.
+/// The address of HOST whose network contains IP: that with the longest prefix, as the kernel
+/// routes, and a static one before one that expires.
 std::optional<HostAddress> address_next_to(const Inventory& host, const std::string& ip);
-/// The first address of HOST that is in NETWORK.
+/// The first address of HOST that is in NETWORK, preferably a static one.
 std::optional<HostAddress> address_within(const Inventory& host, const std::string& network);
 
 /// The 4 or 16 bytes of IP; "" if it is not an IP address.

@@ -21,6 +21,7 @@ interface Lun {
 interface Vm {
     name: string; home: string; site: string; place: string; node: string; state: string;
     memory_mib: number | null; cpus: number | null; volumes: string[]; last_backup?: number;
+    last_restore_test?: number; last_offsite_backup?: number;
     apart_from_lun: boolean; disabled: boolean; degraded: string; outage: string;
 }
 

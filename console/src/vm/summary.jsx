@@ -45,6 +45,7 @@ export function Summary({ vm }) {
     const facts = {
         Host: vm.node, "Home site": vm.home, CPUs: vm.cpus, Memory: size(vm.memory_mib),
         "On this host since": time(details.on_node_since), "Last backup": time(vm.last_backup),
+        "Last test restore": time(vm.last_restore_test), "Last off-site backup": time(vm.last_offsite_backup),
     };
     return (
         <>

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <twinsite/backup/blocks.hpp>
+#include <twinsite/backup/retention.hpp>
 
 #include <map>
 #include <set>
@@ -98,6 +99,8 @@ public:
     /// Removes all but the newest KEEP backups (0: none of them), and blocks that none needs.
     /// Removes nothing if any manifest has a newer format.
     Status prune(std::size_t keep);
+    /// The same with more rules. Days are those of the local time zone.
+    Status retain(const Retention& retention);
 
 private:
     [[nodiscard]] std::string manifest_path(std::int64_t number) const;

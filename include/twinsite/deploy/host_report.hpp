@@ -12,6 +12,7 @@ struct Interface {
     bool bridge = false;
     std::vector<std::string> addresses{}; ///< global ones, like "192.0.2.1/24"
     std::vector<std::string> alternative_names{};
+    std::vector<std::string> expiring_addresses{}; ///< those from DHCP or a router advertisement
     bool operator==(const Interface&) const = default;
 };
 

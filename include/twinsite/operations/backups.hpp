@@ -3,6 +3,7 @@
 #pragma once
 
 #include <twinsite/backup/blocks.hpp>
+#include <twinsite/backup/retention.hpp>
 #include <twinsite/backup/snapshot.hpp>
 #include <twinsite/operations/provision.hpp>
 
@@ -58,6 +59,11 @@ struct CloneRequest {
 Result<Plan> plan(Environment& env, const CloneRequest& request);
 Result<Locks> locks(Environment& env, const CloneRequest& request);
 
+/// Shows IMAGES in DIRECTORY as read-only files NAME.img that every user who can reach them may
+/// read, for as long as the result exists.
+using MountImages = std::function<Result<std::shared_ptr<void>>(
+    const std::string& directory, const std::vector<backup::Image>& images)>;
+
 struct BackupRequest {
     std::string subject{};
     std::string to{};               ///< a directory, ssh://[USER@]HOST[:PORT]/DIRECTORY, or "-"
@@ -69,6 +75,14 @@ struct BackupRequest {
     bool scheduled = false; ///< every VM that is due, as the topology says
     FreezeOptions freeze{};
     bool take_over = false; ///< the destination, although it is another cluster's or has vanished
+    std::int64_t keep_daily = 0;
+    std::int64_t keep_weekly = 0;
+    std::int64_t keep_monthly = 0;
+    MountImages mount{}; ///< for scheduled test restores
+
+    [[nodiscard]] backup::Retention retention() const {
+        return {keep, keep_daily, keep_weekly, keep_monthly};
+    }
     [[nodiscard]] static bool resumable() { return false; }
 };
 Result<Plan> plan(Environment& env, const BackupRequest& request);
@@ -85,13 +99,17 @@ struct RestoreRequest {
     std::string as{};      ///< add it under this name, with a new identity and stopped
     bool all = false;      ///< add every VM of the newest backup's topology that is missing
     bool no_start = false;
+    bool test = false; ///< only boot it in isolation on this host
+    /// Values that are 0 or "" come from the topology.
+    site::RestoreTest trial{.timeout = 0};
+    MountImages mount{};
 
     [[nodiscard]] bool adds_vms() const { return recreate || all || !as.empty(); }
     /// Then it needs neither a topology nor a cluster.
     [[nodiscard]] bool to_files() const;
     /// As for a rollback. A partial file is removed.
     [[nodiscard]] bool resumable() const {
-        return adds_vms() || (to.empty() ? subject.starts_with("lun:") : !to_files());
+        return !test && (adds_vms() || (to.empty() ? subject.starts_with("lun:") : !to_files()));
     }
 };
 Result<Plan> plan(Environment& env, const RestoreRequest& request);

@@ -39,7 +39,7 @@ void report_advice(Environment& env, const std::vector<site::Finding>& findings)
 /// FINDING as an error, with its remedy.
 Error refusal_for(const site::Finding& finding);
 
-/// The domain XML with a new generation ID; unchanged if it has no fixed one.
+/// The domain XML with a new generation ID; unchanged if it has no fixed one and is not Windows.
 Result<std::string> with_new_genid(const std::string& xml_text);
 
 /// vm-cpu-unavailable. Errors: a host could not be asked.

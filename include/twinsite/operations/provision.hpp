@@ -167,6 +167,7 @@ struct AddVmRequest {
     std::function<Status(const std::vector<std::string>&)> copy_disks{};
     /// Instead of a file or a model; COPY_DISKS writes its disks.
     std::shared_ptr<const SavedVm> saved{};
+    std::vector<std::string> networks{}; ///< for virt-install; their NICs precede those of BRIDGES
 };
 Result<Plan> plan(Environment& env, const AddVmRequest& request);
 Result<Locks> locks(Environment& env, const AddVmRequest& request);

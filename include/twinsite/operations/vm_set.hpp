@@ -21,6 +21,11 @@ struct SetVmRequest {
     std::vector<std::string> eject{};        ///< DRIVE, or "all"
     bool overcommit = false;                 ///< may use memory that a failover needs
     std::shared_ptr<grant::Client> client{}; ///< null: the network
+    std::vector<std::string> networks{};     ///< [MAC=]NETWORK
+    // Limits per second, as [DEVICE=]VALUE. Without a device, for each; 0 removes the limit.
+    std::vector<std::string> disk_rates{}; ///< a size, such as 100M
+    std::vector<std::string> disk_iops{};
+    std::vector<std::string> nic_rates{}; ///< a size, in each direction
 };
 Result<Plan> plan(Environment& env, const SetVmRequest& request);
 

@@ -21,7 +21,7 @@ struct DomainSize {
 DomainSize domain_size(const Xml& domain);
 
 struct HardwareItem {
-    std::string kind;   ///< memory, max-memory, cpus, max-cpus, nic, disk or cdrom
+    std::string kind;   ///< memory, max-memory, cpus, max-cpus, nic, disk, cdrom or a RateLimit
     std::string device; ///< the target name of a drive, or the MAC address of a NIC
     std::string value;  ///< "512 MiB", a bridge, a volume, an image file or "empty"
 

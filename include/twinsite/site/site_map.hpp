@@ -86,6 +86,9 @@ struct VmEntry {
     std::string outage{};   ///< from assess(): why it is out of service; "" if it is not
     /// When its last good backup was made, in seconds since 1970; 0: scheduled, but none yet.
     std::optional<std::int64_t> backed_up{};
+    /// The same for its last test restore that passed, and for its newest off-site backup.
+    std::optional<std::int64_t> restore_proven{};
+    std::optional<std::int64_t> copied_offsite{};
 };
 
 struct SiteMap {

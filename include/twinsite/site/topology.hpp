@@ -234,12 +234,29 @@ struct Vm {
     bool restart_on_failure = true;           ///< of the guest, its host or its site
     bool restart_on_shutdown = true;          ///< after the guest has powered itself off
     std::int64_t migration_timeout = 0;       ///< seconds; 0: as Migration says
+    bool test_restore = true;                 ///< included in scheduled test restores
 
     /// Never the grant volume.
     [[nodiscard]] bool uses(const Lun& lun, const Volume& volume) const;
     /// Its LUNs, or where it uses only some volumes of one those: "red", "blue/data".
     [[nodiscard]] std::vector<std::string> disks() const;
     bool operator==(const Vm&) const = default;
+};
+
+/// A network for guests, on a bridge or on an uplink that every compute host has.
+struct Network {
+    std::string name{};
+    std::string bridge{};
+    std::string uplink{};
+    std::int64_t vlan = 0; ///< 0: untagged
+
+    /// Whether twinsite creates a bridge for it, rather than only naming one.
+    [[nodiscard]] bool has_own_bridge() const { return vlan > 0 || !uplink.empty(); }
+    /// The bridge that its guests are connected to.
+    [[nodiscard]] std::string guest_bridge() const {
+        return has_own_bridge() ? "ts-" + name : bridge;
+    }
+    bool operator==(const Network&) const = default;
 };
 
 /// VMs that must not share a host, or a site.
@@ -314,6 +331,24 @@ struct Arbitration {
     bool operator==(const Arbitration&) const = default;
 };
 
+/// A restic repository. The files are on the host that has the backups.
+struct OffsiteCopy {
+    std::string repository_file{}; ///< "" for no off-site copy
+    std::string password_file{};
+    std::string credentials_file{}; ///< for S3
+    bool append_only = false;
+    bool operator==(const OffsiteCopy&) const = default;
+};
+
+/// How a backup is booted to prove that it can be restored.
+struct RestoreTest {
+    std::int64_t every_days = 0; ///< 0: not scheduled
+    std::int64_t timeout = 600;  ///< seconds
+    std::int64_t memory_mib = 0; ///< the most that a test guest gets; 0: all of its own
+    std::string check{};         ///< a program on the host; "": ask the guest agent
+    bool operator==(const RestoreTest&) const = default;
+};
+
 struct BackupSchedule {
     std::string to{};         ///< "" for no scheduled backups
     std::string at = "02:00"; ///< local time
@@ -321,6 +356,11 @@ struct BackupSchedule {
     std::int64_t keep = 14;
     std::int64_t bandwidth_mib = 0;   ///< per second; 0: unlimited
     std::vector<std::string> nodes{}; ///< empty: all compute nodes
+    std::int64_t keep_daily = 0;
+    std::int64_t keep_weekly = 0;
+    std::int64_t keep_monthly = 0;
+    OffsiteCopy offsite{};
+    RestoreTest test{};
     bool operator==(const BackupSchedule&) const = default;
 };
 
@@ -347,6 +387,7 @@ struct Topology {
     std::vector<AntiAffinity> anti_affinity{};
     BalanceSchedule balance{};
     std::string hypervisor = "kvm"; ///< or xen
+    std::vector<Network> networks{};
 
     [[nodiscard]] bool xen() const { return hypervisor == "xen"; }
     [[nodiscard]] std::string libvirt_uri() const {
@@ -354,6 +395,7 @@ struct Topology {
     }
     [[nodiscard]] const Lun* lun(std::string_view name) const;
     [[nodiscard]] const Node* node(std::string_view name) const;
+    [[nodiscard]] const Network* network(std::string_view name) const;
     /// The nodes that run Corosync and have a vote: all but the remote ones.
     [[nodiscard]] std::vector<Node> members() const;
     [[nodiscard]] bool has_remote_nodes() const;

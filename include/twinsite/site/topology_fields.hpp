@@ -540,6 +540,8 @@ void describe(auto& file, Vm& vm) {
          .help = "Preferred host in the home site. By default, VMs are spread across the hosts"});
     file.value("backup", vm.backup,
                {.default_value = true, .help = "Include this VM in scheduled backups"});
+    file.value("test_restore", vm.test_restore,
+               {.default_value = true, .help = "Include this VM in scheduled test restores"});
     describe_rules(file, vm);
 }
 
@@ -551,6 +553,15 @@ void describe(auto& file, AntiAffinity& rule) {
     file.value("strict", rule.strict,
                {.help = "Stop a VM rather than break the rule. false: the rule is broken while a "
                         "failure or a drain leaves no alternative"});
+}
+
+void describe(auto& file, Network& network) {
+    file.value("bridge", network.bridge,
+               {.form = Form::name, .help = "A Linux or Open vSwitch bridge of the hosts"});
+    file.value("uplink", network.uplink,
+               {.form = Form::name, .help = "Instead of a bridge: an interface or a bond"});
+    file.value("vlan", network.vlan,
+               {.low = 1, .high = 4094, .help = "VLAN ID. Default: untagged"});
 }
 
 // ---- for the whole cluster
@@ -587,6 +598,36 @@ void describe(auto& file, Witness witness) {
                         "delays site failover by the same amount"});
 }
 
+void describe(auto& file, OffsiteCopy& copy) {
+    file.value("repository_file", copy.repository_file,
+               {.required = true,
+                .form = Form::path,
+                .help = "File that contains the location of the restic repository"});
+    file.value("password_file", copy.password_file,
+               {.required = true, .form = Form::path, .help = "File that contains its password"});
+    file.value("credentials_file", copy.credentials_file,
+               {.form = Form::path, .help = "For S3: a credentials file in the format of AWS"});
+    file.value("append_only", copy.append_only,
+               {.help = "Never remove anything from the repository"});
+}
+
+void describe(auto& file, RestoreTest& test) {
+    file.value("every_days", test.every_days,
+               {.high = 366, .help = "Days between the test restores of each VM; 0: none"});
+    file.value("timeout", test.timeout,
+               {.low = 1,
+                .high = 86400,
+                .default_value = RestoreTest{}.timeout,
+                .help = "Seconds in which the guest must boot and pass the check"});
+    file.value("memory_mib", test.memory_mib,
+               {.help = "Maximum memory of a test guest. Default: that of its VM"});
+    file.value("check", test.check,
+               {.form = Form::path,
+                .help = "Program on the host that exits with 0 once the test guest works. It gets "
+                        "the names of the test domain and of the VM. Default: the guest agent must "
+                        "respond, and the VM's \"guest_check\" must succeed"});
+}
+
 void describe(auto& file, BackupSchedule& backup) {
     file.value("to", backup.to,
                {.required = true,
@@ -605,12 +646,22 @@ void describe(auto& file, BackupSchedule& backup) {
                 .high = 1048576,
                 .default_value = BackupSchedule{}.keep,
                 .help = "Number of backups to keep for each VM"});
+    file.value("keep_daily", backup.keep_daily,
+               {.high = 100000, .help = "Also keep the last backup of each of so many days"});
+    file.value("keep_weekly", backup.keep_weekly,
+               {.high = 100000, .help = "The same for weeks, which begin on Monday"});
+    file.value("keep_monthly", backup.keep_monthly,
+               {.high = 100000, .help = "The same for months"});
     file.value("bandwidth_mib", backup.bandwidth_mib,
                {.high = 1048576, .help = "Read rate limit, in MiB per second; 0: no limit"});
     file.value("nodes", backup.nodes,
                {.form = Form::reference,
                 .help = "Nodes that may run the schedule; the first one that is online does. "
                         "Default: all compute nodes"});
+    file.object("offsite", backup.offsite,
+                {.help = "Copy each backup to a restic repository. restic and these files must be "
+                         "on the host of \"to\", or on each of \"nodes\" if that is a directory"});
+    file.object("test", backup.test, {.help = "Test restores"});
 }
 
 void describe(auto& file, BalanceSchedule& balance) {
@@ -780,6 +831,7 @@ void describe(auto& file, Topology& topology) {
     file.named("vms", topology.vms, {.always_written = true, .help = "Virtual machines"});
     file.named("anti_affinity", topology.anti_affinity,
                {.help = "Rules that keep VMs on different hosts or in different sites"});
+    file.named("networks", topology.networks, {.help = "Networks for the guests"});
     file.object("policy", topology.policy, {.help = "Failover and placement policies"});
     file.object("migration", topology.migration,
                 {.help = "How VMs migrate, as parameters of ocf_twinsite_vm(7)"});

@@ -58,6 +58,15 @@ class Lab(life_cycle.Lab):
         for node in self.layout.nodes.values():
             remote.wait_until_reachable(node, 180)
 
+    def provide_guest(self) -> None:
+        """Creates or starts the quick start's VM."""
+        states = {each["name"]: each["state"] for each in self.query("vm list")["vms"]}
+        if GUEST not in states:
+            self.type("quick-start.md", "twinsite vm add")
+        elif states[GUEST] == "stopped":
+            self.run(f"twinsite vm start {GUEST} --yes")
+        self.wait_for_guest()
+
     def wait_for_nodes(self) -> None:
         wait_for("all nodes to be online", lambda: self.hosts.online() == set(self.layout.nodes), RECOVERY)
 

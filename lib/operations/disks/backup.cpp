@@ -1,10 +1,11 @@
 // The plans of "twinsite backup": one backup, a raw stream, pruning, or the schedule.
-#include "lib/operations/alerts/delivery.hpp"
 #include "lib/operations/disks/backup_job.hpp"
 #include "lib/operations/disks/image_files.hpp"
+#include "lib/operations/disks/offsite_copy.hpp"
+#include "lib/operations/disks/scheduled_results.hpp"
 #include "lib/operations/disks/storage.hpp"
 #include "lib/operations/disks/store_ownership.hpp"
-#include "lib/operations/vms/resource.hpp"
+#include "lib/operations/disks/stored_backups.hpp"
 
 #include <twinsite/base/text.hpp>
 #include <twinsite/site/backup_schedule.hpp>
@@ -20,6 +21,8 @@ namespace {
 
 /// A backup from further in the future does not postpone the next one.
 constexpr std::int64_t backup_clock_skew_s = 600;
+/// An off-site copy gets this long even if the next backup is due earlier.
+constexpr std::int64_t shortest_offsite_time_s = 1800;
 
 Status stream_backup(Environment& env, const BackupRequest& request) {
     const site::Topology topology = TRY(load_topology(env));
@@ -46,7 +49,7 @@ Result<Plan> plan_pruning(Environment& env, const site::Topology& topology,
         const auto live = read_cluster(env); // it may run on the backup host
         TRY(Destination(env, topology, location, session, live ? &*live : nullptr)
                 .open(store, key, "", request.take_over));
-        TRY(store.prune(static_cast<std::size_t>(request.keep)));
+        TRY(store.retain(request.retention()));
         const auto after = TRY(store.numbers());
         env.reporter.note(fmt::format("Kept {} of {} backups.", after.size(), before.size()));
         return {};
@@ -56,26 +59,56 @@ Result<Plan> plan_pruning(Environment& env, const site::Topology& topology,
                   .run = prune}}};
 }
 
-/// Keeps the RESULT of VM's scheduled backup in the CIB, and sends one alert when it begins to
-/// fail. VM is "" for the destination as a whole.
-void note_scheduled_result(Environment& env, const std::string& vm, const Status& result) {
-    const std::string name = site::backup_failure_fact(vm);
-    bool failed_before = false;
-    const Status noted = edit_cib(env, [&](site::Xml& cib) {
-        failed_before = site::backup_facts(cib).contains(name);
-        site::set_backup_fact(cib, name, result ? "" : printable(result.error().message, 600));
-        return Status();
-    });
-    const Status sent =
-        result || failed_before
-            ? Status()
-            : send_alert(env, fmt::format("The scheduled backup{}{} has failed: {}",
-                                          vm.empty() ? "" : " of ", vm, result.error().message));
-    for (const Status& each : {noted, sent}) {
-        if (!each) {
-            env.reporter.warning("warning: " + each.error().message);
-        }
+/// VM is "" for the destination as a whole.
+void note_backup_result(Environment& env, const std::string& vm, const Status& result) {
+    note_scheduled_result(env, site::backup_failure_fact(vm),
+                          vm.empty() ? "scheduled backup" : "scheduled backup of " + vm, result);
+}
+
+/// The schedule continues after a failure.
+Status continue_after(Environment& env, const std::string& what, const Status& result) {
+    if (!result) {
+        env.reporter.warning(fmt::format("error: {}: {}", what, result.error().message));
+        env.findings_remain = true;
     }
+    return {};
+}
+
+/// What is due is decided when the backups are done. One test for each run of the timer lets
+/// backups and copies go first.
+Plan plan_safeguards(Environment& env, const site::Topology& topology, const Live& live,
+                     const BackupRequest& request, std::int64_t due, bool after_backups) {
+    const site::BackupSchedule& schedule = topology.backup;
+    const site::Values facts = site::backup_facts(live.cib);
+    const auto now = [&env] { return env.unix_time_ms() / 1000; };
+    Plan steps;
+    if (!site::may_record_backup(topology, live.state)) {
+        return steps;
+    }
+    if (!schedule.offsite.repository_file.empty() &&
+        (after_backups || facts.contains(site::offsite_failure_fact) ||
+         !vms_to_copy_offsite(topology, live.cib).empty())) {
+        const auto copy = [&env, topology, now, next = due + schedule.every_hours * 3600] {
+            const std::chrono::seconds time(std::max(next - now(), shortest_offsite_time_s));
+            const Status copied = copy_offsite(env, topology, env.deadline(time));
+            note_scheduled_result(env, site::offsite_failure_fact, "off-site copy", copied);
+            return continue_after(env, "off-site copy", copied);
+        };
+        steps.add({.name = "copy the new backups off-site with restic", .run = copy});
+    }
+    if (schedule.test.every_days > 0 &&
+        (after_backups || !site::next_restore_test(topology, facts, now()).empty())) {
+        const auto test = [&env, topology, now, mount = request.mount]() -> Status {
+            const site::Values latest = site::backup_facts(TRY(read_cluster(env)).cib);
+            const std::string vm = site::next_restore_test(topology, latest, now());
+            return vm.empty()
+                       ? Status()
+                       : continue_after(env, "test restore of " + vm,
+                                        run_scheduled_restore_test(env, topology, vm, mount));
+        };
+        steps.add({.node = env.node, .name = "run a test restore if one is due", .run = test});
+    }
+    return steps;
 }
 
 Step backup_step(Environment& env, const BackupRequest& request) {
@@ -83,20 +116,14 @@ Step backup_step(Environment& env, const BackupRequest& request) {
               .run = [&env, request]() -> Status {
                   Status made =
                       request.to == "-" ? stream_backup(env, request) : make_backup(env, request);
-                  if (request.scheduled) {
-                      note_scheduled_result(env, request.subject.substr(3), made);
-                  }
-                  if (made || !request.scheduled) {
+                  if (!request.scheduled) {
                       return made;
                   }
-                  // The other VMs are still backed up.
-                  env.reporter.warning(
-                      fmt::format("error: {}: {}", request.subject, made.error().message));
-                  env.findings_remain = true;
-                  return {};
+                  note_backup_result(env, request.subject.substr(3), made);
+                  return continue_after(env, request.subject, made);
               }};
-    if (request.keep > 0) {
-        step.name += fmt::format(" and delete all but the newest {}", request.keep);
+    if (!request.retention().keeps_all()) {
+        step.name += " and delete all but " + backup::describe(request.retention());
         step.effect = Effect::destructive;
     }
     return step;
@@ -134,6 +161,7 @@ Result<Plan> plan_due_backups(Environment& env, const site::Topology& topology, 
                  .run = [&env, name = vm, at = time] { return record_backup(env, name, at); }});
         }
     }
+    steps.append(plan_safeguards(env, topology, live, request, due, !steps.steps.empty()));
     // The causes may have been removed by a manual backup or a repair.
     const site::Values facts = site::backup_facts(live.cib);
     by_age.emplace(now, "");
@@ -142,7 +170,7 @@ Result<Plan> plan_due_backups(Environment& env, const site::Topology& topology, 
             steps.steps.insert(steps.steps.begin(), {.name = "forget the last failure",
                                                      .run =
                                                          [&env, name = vm] {
-                                                             note_scheduled_result(env, name, {});
+                                                             note_backup_result(env, name, {});
                                                              return Status();
                                                          },
                                                      .quiet = true});
@@ -167,10 +195,13 @@ Result<Plan> plan_schedule(Environment& env, const site::Topology& topology,
     }
     request.to = topology.backup.to;
     request.keep = topology.backup.keep;
+    request.keep_daily = topology.backup.keep_daily;
+    request.keep_weekly = topology.backup.keep_weekly;
+    request.keep_monthly = topology.backup.keep_monthly;
     request.bandwidth_mib = topology.backup.bandwidth_mib;
     return plan_due_backups(env, topology, live, request).or_else([&env](const Error& error) {
         const auto report = [&env, error]() -> Status {
-            note_scheduled_result(env, "", fail(error));
+            note_backup_result(env, "", fail(error));
             env.findings_remain = true;
             return fail(error);
         };

@@ -79,7 +79,7 @@ public:
     }
 
 private:
-    Status prune() { return store_.prune(static_cast<std::size_t>(request_.keep)); }
+    Status prune() { return store_.retain(request_.retention()); }
 
     /// The newest backup is the base if its snapshot of this disk still exists, unmodified.
     /// Returns that snapshot's path, or "".

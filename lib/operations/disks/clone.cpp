@@ -32,7 +32,7 @@ Result<std::string> first_disk_of_clone(const site::Topology& topology,
         const site::Vm* model = TRY(find_vm(topology, request.vm));
         const std::string lun = TRY(or_bad_request(lun_for_new_disks(
             topology, model->home, model->luns.empty() ? "" : model->luns.front())));
-        return driver_of(topology, lun).disk_name(lun, request.name);
+        return default_disk_name(topology, lun, request.name);
     }
     const site::Lun* lun = topology.lun(request.to);
     const auto disk = find_disk(topology, request.to);
@@ -42,7 +42,7 @@ Result<std::string> first_disk_of_clone(const site::Topology& topology,
     const bool has_unused_volume = disk && site::check_unused(topology, *disk->lun, *disk->volume);
     if (lun != nullptr &&
         (holds_image_files(lun) || (lun->has_named_volumes() && !has_unused_volume))) {
-        return driver_of(lun).disk_name(lun->name, request.name);
+        return default_disk_name(topology, lun->name, request.name);
     }
     return request.to;
 }

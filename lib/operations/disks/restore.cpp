@@ -133,11 +133,14 @@ Result<Locks> locks(Environment& env, const RestoreRequest& request) {
     if (request.adds_vms()) {
         return Locks{};
     }
-    return request.to_files() ? Locks{Locks::Mode::none}
-                              : disk_locks(env, request.subject, request.to);
+    return request.to_files() || request.test ? Locks{Locks::Mode::none}
+                                              : disk_locks(env, request.subject, request.to);
 }
 
 Result<Plan> plan(Environment& env, const RestoreRequest& request) {
+    if (request.test) {
+        return plan_restore_test(env, request);
+    }
     if (request.adds_vms()) {
         return plan_vm_recreation(env, request);
     }

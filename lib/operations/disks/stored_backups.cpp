@@ -59,6 +59,16 @@ Result<std::string> saved_file(backup::Store& store, const backup::Manifest& man
                                         : store.read_block(file->second);
 }
 
+Result<site::Topology> saved_topology(RestoreWork& work) {
+    const std::string text = TRY(saved_file(work.store, work.manifest, "topology.json"));
+    auto loaded = TRY(config::parse_topology(text));
+    if (!loaded.topology) {
+        return fail(ErrorKind::protocol,
+                    "the saved topology is invalid: " + loaded.findings.front().problem);
+    }
+    return *std::move(loaded.topology);
+}
+
 Result<BackupSummary> RestoreWork::select(std::int64_t number) {
     TRY(store.open_to_read());
     number = number == 0 ? numbers.back() : number;

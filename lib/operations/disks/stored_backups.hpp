@@ -47,6 +47,18 @@ Result<BackupSummary> select_backup(Environment& env, RestoreWork& work,
                                     const RestoreRequest& request);
 Step verification_of(Environment& env, const std::shared_ptr<RestoreWork>& work);
 
+/// "web" for "vm:web" and for "vm:web@TIME".
+inline std::string vm_of_key(const std::string& key) {
+    return key.substr(3, key.find('@') - 3);
+}
+/// That of the selected backup.
+Result<site::Topology> saved_topology(RestoreWork& work);
+
+/// For RestoreRequest::test.
+Result<Plan> plan_restore_test(Environment& env, const RestoreRequest& request);
+/// Of VM's newest backup. Records the result.
+Status run_scheduled_restore_test(Environment& env, const site::Topology& topology,
+                                  const std::string& vm, const MountImages& mount);
 /// For RestoreRequest::adds_vms().
 Result<Plan> plan_vm_recreation(Environment& env, const RestoreRequest& request);
 

@@ -26,16 +26,6 @@ bool is_continuing(const Environment& env) {
     return env.checkpoint.resumed || env.checkpoint.replanned || topology_committed(env);
 }
 
-Result<site::Topology> saved_topology(RestoreWork& work) {
-    const std::string text = TRY(saved_file(work.store, work.manifest, "topology.json"));
-    auto loaded = TRY(config::parse_topology(text));
-    if (!loaded.topology) {
-        return fail(ErrorKind::protocol,
-                    "the saved topology is invalid: " + loaded.findings.front().problem);
-    }
-    return *std::move(loaded.topology);
-}
-
 /// A disk that exists is used only if it is as a new cluster has it: unassigned, and empty at both
 /// ends, where partition tables and file systems leave their marks.
 Status check_free(Environment& env, RestoreWork& work, const std::string& name) {
@@ -69,14 +59,14 @@ Result<std::string> target_of(const site::Topology& topology, const SavedVm& sav
     }
     const std::string lun = TRY(lun_for_new_disks(topology, saved.entry.home, former));
     const std::size_t number = saved.disks.size() + 1;
-    return driver_of(topology, lun)
-        .disk_name(lun, number == 1 ? name : fmt::format("{}-{}", name, number));
+    return default_disk_name(topology, lun,
+                             number == 1 ? name : fmt::format("{}-{}", name, number));
 }
 
 /// CHECK: of the disks that exist.
 Result<AddVmRequest> addition_for(Environment& env, const std::shared_ptr<RestoreWork>& work,
                                   const std::string& name, bool check) {
-    const std::string own = work->key.substr(3, work->key.find('@') - 3);
+    const std::string own = vm_of_key(work->key);
     const auto saved = std::make_shared<SavedVm>(SavedVm{TRY(saved_topology(*work))});
     saved->entry = *TRY(find_vm(saved->topology, own));
     saved->domain = TRY(saved_file(work->store, work->manifest, own + ".xml"));
@@ -126,8 +116,7 @@ Result<Plan> plan_one_vm(Environment& env, const RestoreRequest& request) {
         return bad_request("only a VM can be restored under a new name; for the disks of a LUN or "
                            "a volume, use --to");
     }
-    const std::string name =
-        request.as.empty() ? work->key.substr(3, work->key.find('@') - 3) : request.as;
+    const std::string name = request.as.empty() ? vm_of_key(work->key) : request.as;
     const bool no_start = request.no_start || !request.as.empty();
     // Once the VM is in the topology it has its disks, and may be running on them.
     if (find_vm(work->topology, name)) {

@@ -143,6 +143,18 @@ Session::Words DomainCommands::set_balloon(std::int64_t mib) const {
     return with_verb("setmem", {"--size", fmt::format("{}MiB", mib), "--live"});
 }
 
+Session::Words DomainCommands::limit_disk(const std::string& disk, std::string_view unit,
+                                          std::int64_t per_second) const {
+    return with_verb("blkdeviotune", {disk, fmt::format("--total-{}-sec={}", unit, per_second),
+                                      fmt::format("--total-{}-sec-max=0", unit), "--live"});
+}
+
+Session::Words DomainCommands::limit_nic(const std::string& mac,
+                                         std::int64_t kib_per_second) const {
+    return with_verb("domiftune", {mac, fmt::format("--inbound={}", kib_per_second),
+                                   fmt::format("--outbound={}", kib_per_second), "--live"});
+}
+
 Session::Words DomainCommands::set_metadata(const std::string& uri, const std::string& prefix,
                                             const site::Xml& element) const {
     return with_verb("metadata", {uri, "--live", "--key", prefix, "--set", site::to_text(element)});

@@ -63,6 +63,10 @@ public:
     [[nodiscard]] Words update_device() const;
     [[nodiscard]] Words set_cpus(std::int64_t count) const;
     [[nodiscard]] Words set_balloon(std::int64_t mib) const;
+    /// UNIT is "bytes" or "iops". 0 removes the limit.
+    [[nodiscard]] Words limit_disk(const std::string& disk, std::string_view unit,
+                                   std::int64_t per_second) const;
+    [[nodiscard]] Words limit_nic(const std::string& mac, std::int64_t kib_per_second) const;
     [[nodiscard]] Words set_metadata(const std::string& uri, const std::string& prefix,
                                      const site::Xml& element) const;
     [[nodiscard]] Words ask_qemu(const std::string& json) const;

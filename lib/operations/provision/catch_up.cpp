@@ -1,6 +1,7 @@
 // Brings a node that has missed changes up to date, and lifts its bans as far as that succeeds.
 #include "lib/operations/core/records.hpp"
 #include "lib/operations/disks/storage.hpp"
+#include "lib/operations/networks/network_hosts.hpp"
 #include "lib/operations/provision/stages.hpp"
 #include "lib/operations/provision/vm_media.hpp"
 #include "lib/operations/storage/host_setup.hpp"
@@ -178,6 +179,13 @@ private:
         return {};
     }
 
+    /// twinsited keeps VMs off a host that lacks a bridge.
+    Status set_up_networks() {
+        return topology_.networks.empty()
+                   ? Status()
+                   : machines_.take(TRY(plan_network_hosts(env_, topology_, {node_})).steps);
+    }
+
     Status set_up_host() {
         const auto migration = TRY(plan_migration_setup(machines_, deploy::Renewal::when_due));
         TRY(machines_.take(migration));
@@ -187,6 +195,7 @@ private:
         if (!topology_.node(node_)->compute) {
             return {};
         }
+        note_failure(set_up_networks());
         const HostSetup multipath = TRY(plan_multipath_hosts(machines_));
         TRY(machines_.take(multipath.steps));
         auto changed = read_vm_domains(topology_).readable;

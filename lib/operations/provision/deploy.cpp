@@ -2,6 +2,7 @@
 // only what is missing.
 #include "lib/operations/fencing/device_tests.hpp"
 #include "lib/operations/fencing/watchdogs.hpp"
+#include "lib/operations/networks/network_hosts.hpp"
 #include "lib/operations/provision/stages.hpp"
 #include "lib/operations/provision/vm_media.hpp"
 #include "lib/operations/storage/host_setup.hpp"
@@ -73,6 +74,7 @@ public:
         plan.append(plan_chap_secrets(env_, topology_, vms));
         plan.append(plan_isos_for_new_nodes(vms));
         add_commands(plan, env_, setup_.steps);
+        add_network_step(plan, env_, networks_);
         add_commands(plan, env_, sbd);
         if (sets_up_hosts) {
             plan.append(plan_catch_up(env_, machines_));
@@ -98,6 +100,11 @@ private:
             return {}; // the preflight fails
         }
         setup_ = TRY(plan_storage_hosts(machines_));
+        networks_ = TRY(plan_network_hosts(machines_));
+        // It prevents only the VMs that need that network, which the preflight names.
+        for (deploy::Check& check : networks_.checks) {
+            check.verdict = how_.addition ? deploy::Verdict::warning : check.verdict;
+        }
         return {};
     }
 
@@ -126,6 +133,20 @@ private:
         return deploy::check_ports(ports);
     }
 
+    [[nodiscard]] deploy::Reports with_planned_bridges(deploy::Reports reports) const {
+        for (auto& report : reports) {
+            for (const site::Network& network : topology_.networks) {
+                const auto refuses = [&](const deploy::Check& check) {
+                    return check.node == report.first && check.subject == "network " + network.name;
+                };
+                if (std::ranges::none_of(networks_.checks, refuses)) {
+                    report.second.inventory.interfaces.push_back({network.guest_bridge(), true});
+                }
+            }
+        }
+        return reports;
+    }
+
     Status preflight(std::int64_t probed_ms, const std::vector<site::VmDomain>& vms) {
         std::vector<deploy::Check> checks;
         for (const auto& [node, why] : machines_.silent()) {
@@ -149,8 +170,9 @@ private:
             complete.vms.push_back(each.vm);
             domains.emplace(each.vm.name, each.domain);
         }
-        add(deploy::check_requirements(complete, reports, domains));
+        add(deploy::check_requirements(complete, with_planned_bridges(reports), domains));
         add(setup_.checks);
+        add(networks_.checks);
         add(check_firewalls());
         add(check_watchdogs(env_, topology_, reports));
         if (how_.addition) {
@@ -321,6 +343,7 @@ private:
     NewDisks disks_{machines_, topology_, named_, how_.new_lun};
     std::vector<deploy::Step> migration_;
     HostSetup setup_;
+    HostSetup networks_;
 };
 
 /// A warning, such as a new replica that is still synchronizing, is no failure if everything runs.

@@ -3,6 +3,7 @@
 #include <twinsite/cluster/configuration.hpp>
 #include <twinsite/operations/domains.hpp>
 #include <twinsite/site/domain_edit.hpp>
+#include <twinsite/site/windows.hpp>
 #include <twinsite/site/xml_patch.hpp>
 
 #include <fmt/format.h>
@@ -91,7 +92,9 @@ Error refusal_for(const site::Finding& finding) {
 Result<std::string> with_new_genid(const std::string& xml_text) {
     const DomainFile file = TRY(DomainFile::parse(xml_text, "the VM's configuration"));
     site::Xml domain = file.domain;
-    site::renew_genid(domain, system_random);
+    if (!site::renew_genid(domain, system_random)) {
+        site::ensure_genid(domain, system_random);
+    }
     return file.text_of(domain);
 }
 

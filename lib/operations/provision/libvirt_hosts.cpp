@@ -96,8 +96,8 @@ Result<site::Xml> baseline_cpu(Environment& env, const site::Topology& topology,
 Status check_hardware_options(const AddVmRequest& add) {
     if (add.memory_mib == 0 || add.bridges.empty()) {
         return fail(ErrorKind::invalid_config,
-                    "specify --memory and --bridge, a domain XML with --config, or an existing VM "
-                    "with --like");
+                    "specify --memory and --bridge (or --network), a domain XML with --config, or "
+                    "an existing VM with --like");
     }
     std::vector<std::string> names = add.bridges;
     names.insert(names.end(), {add.osinfo, add.cpu_model});

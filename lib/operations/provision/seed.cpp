@@ -4,6 +4,7 @@
 #include <twinsite/base/file.hpp>
 #include <twinsite/base/input_text.hpp>
 #include <twinsite/base/text.hpp>
+#include <twinsite/deploy/cloud_init.hpp>
 #include <twinsite/deploy/node_files.hpp>
 #include <twinsite/process/command.hpp>
 
@@ -53,11 +54,17 @@ Result<std::vector<std::string>> read_public_keys(const std::string& path) {
 
 Result<std::string> make_seed_image(Environment& env, const CloudInitFiles& files,
                                     const std::string& host_name, const std::string& instance_id) {
+    const auto warn = [&](const std::string& path, const std::string& problem) {
+        if (!problem.empty()) {
+            env.reporter.warning(fmt::format("warning: {}: {}", one_line(path), problem));
+        }
+    };
     // JSON is YAML. With the keys in the metadata, the user data need not be modified.
     nlohmann::ordered_json metadata{{"instance-id", instance_id}, {"local-hostname", host_name}};
     for (const std::string& path : files.ssh_keys) {
         const auto keys = TRY(read_public_keys(path));
         for (const std::string& key : keys) {
+            warn(path, deploy::public_key_problem(key));
             metadata["public-keys"].push_back(key);
         }
     }
@@ -65,9 +72,11 @@ Result<std::string> make_seed_image(Environment& env, const CloudInitFiles& file
                                                 {"user-data", "#cloud-config\n{}\n"}};
     if (!files.user_data.empty()) {
         contents["user-data"] = TRY(read_seed_file(files.user_data));
+        warn(files.user_data, deploy::user_data_problem(contents["user-data"]));
     }
     if (!files.network_config.empty()) {
         contents["network-config"] = TRY(read_seed_file(files.network_config));
+        warn(files.network_config, deploy::network_config_problem(contents["network-config"]));
     }
     process::Command command{
         .argv = {"xorriso", "-as", "mkisofs", "-quiet", "-no-pad", "-J", "-R", "-V", "cidata"},

@@ -1,4 +1,5 @@
 // `sync`: replaces the files that differ on each node, and reloads DRBD and Corosync.
+#include "lib/operations/networks/network_hosts.hpp"
 #include "lib/operations/provision/stages.hpp"
 
 #include <twinsite/base/file.hpp>
@@ -219,6 +220,12 @@ Result<Plan> plan(Environment& env, const SyncRequest& request) {
                     }});
     }
     add_commands(result, env, TRY(plan_reloads(*machines)));
+    const HostSetup networks = TRY(plan_network_hosts(*machines));
+    if (!networks.checks.empty()) {
+        env.reporter.checks(networks.checks);
+        env.findings_remain = true;
+    }
+    add_network_step(result, env, networks);
     if (result.steps.empty() && !succession.edited.empty() && !machines->absent().empty()) {
         result.add({.name = "record the edits for the nodes that are down",
                     .run = [topology, machines] { return machines->write_files(); }});

@@ -1,6 +1,7 @@
 // Turns the options of `vm set` into a new domain XML. On a resumed run, it may already have them.
 #include "lib/operations/provision/vm_change.hpp"
 
+#include "lib/operations/networks/network_hosts.hpp"
 #include "lib/operations/storage/driver.hpp"
 
 #include <twinsite/base/text.hpp>
@@ -9,6 +10,7 @@
 #include <twinsite/site/domain_edit.hpp>
 #include <twinsite/site/firmware_state.hpp>
 #include <twinsite/site/hardware_edit.hpp>
+#include <twinsite/site/rate_limits.hpp>
 #include <twinsite/site/xen.hpp>
 
 #include <fmt/format.h>
@@ -117,13 +119,29 @@ public:
                 fmt::format("\"{}\" is not of the form MAC=BRIDGE", printable(word)));
         }
         const std::string mac = TRY(or_bad_request(site::parse_mac(word.substr(0, equals))));
-        change_.bridges.push_back(word.substr(equals + 1));
+        change_.bridges.push_back(bridge_called(change_.storage, word.substr(equals + 1)));
         TRY(or_bad_request(site::connect_nic(domain_, mac, change_.bridges.back())));
         return claim("nic", mac);
     }
 
+    Status set_network(const std::string& word) {
+        const std::size_t equals = word.find('=');
+        const auto nics = names_of("nic");
+        TRY(bridge_of_network(change_.storage, word.substr(equals + 1)).map([](const auto&) {}));
+        if (equals == std::string::npos && nics.size() != 1) {
+            return bad_request(fmt::format("{} has {} NICs; use --network MAC={} or --add-nic",
+                                           change_.vm.name, nics.size(), word));
+        }
+        return set_nic(equals == std::string::npos ? nics.front() + "=" + word : word);
+    }
+
+    Status limit_disk_rate(const std::string& word) { return limit(site::disk_rate, word); }
+    Status limit_disk_iops(const std::string& word) { return limit(site::disk_iops, word); }
+    Status limit_nic_rate(const std::string& word) { return limit(site::nic_rate, word); }
+
     Status add_nic(const std::string& word) {
-        const NicOption nic = TRY(parse_nic_option(word));
+        NicOption nic = TRY(parse_nic_option(word));
+        nic.bridge = bridge_called(change_.storage, nic.bridge);
         const std::string mac = choose(nic.mac.empty() ? site::random_mac(system_random) : nic.mac);
         if (site::find_hardware(domain_, "nic", mac) == nullptr) {
             site::add_nic(domain_, nic.bridge, mac, nic.model);
@@ -159,6 +177,29 @@ public:
 
 private:
     static std::string choice_key(std::size_t number) { return fmt::format("hardware {}", number); }
+
+    Status limit(const site::RateLimit& kind, const std::string& word) {
+        const std::size_t equals = word.find('=');
+        const std::int64_t value = TRY(or_bad_request(parse_limit(kind, word.substr(equals + 1))));
+        std::vector<std::string> devices = names_of(kind.device);
+        if (equals != std::string::npos) {
+            const std::string name = word.substr(0, equals);
+            const std::string device = kind.device == "nic" ? site::canonical_mac(name) : name;
+            if (std::ranges::count(devices, device) == 0) {
+                return bad_request(no_such(kind.device, name, devices));
+            }
+            devices = {device};
+        }
+        if (change_.storage.xen() || devices.empty()) {
+            return bad_request(
+                fmt::format("--{} needs a KVM guest with a {}", kind.name, kind.device));
+        }
+        for (const std::string& device : devices) {
+            site::set_limit(domain_, kind, device, value);
+            change_.goal.requested.emplace(kind.name, device);
+        }
+        return {};
+    }
 
     /// PROPOSAL, unless an unfinished run has chosen otherwise at this point.
     std::string choose(const std::string& proposal) {
@@ -287,13 +328,21 @@ Status design_vm_change(Environment& env, const SetVmRequest& request, VmChange&
           {&request.add_disks, &HardwareEditor::add_disk},
           {&request.remove_nics, &HardwareEditor::remove_nic},
           {&request.set_nics, &HardwareEditor::set_nic},
+          {&request.networks, &HardwareEditor::set_network},
           {&request.add_nics, &HardwareEditor::add_nic},
+          {&request.disk_rates, &HardwareEditor::limit_disk_rate},
+          {&request.disk_iops, &HardwareEditor::limit_disk_iops},
+          {&request.nic_rates, &HardwareEditor::limit_nic_rate},
           {&request.eject, &HardwareEditor::eject},
           {&request.cdroms, &HardwareEditor::insert}}) {
         for (const std::string& word : *words) {
             TRY((editor.*edit)(word));
             any = true;
         }
+    }
+    if (!change.bridges.empty()) {
+        const auto found = TRY(add_virtual_ports(env, change.storage, domain));
+        std::erase_if(change.bridges, [&](const auto& bridge) { return found.contains(bridge); });
     }
     site::adapt_to_xen(domain);
     if (!any && change.goal.requested.empty()) {

@@ -1,5 +1,6 @@
 #include "lib/operations/provision/vm_design.hpp"
 
+#include "lib/operations/networks/network_hosts.hpp"
 #include "lib/operations/storage/driver.hpp"
 
 #include <twinsite/base/file.hpp>
@@ -16,6 +17,7 @@
 #include <twinsite/site/firmware_state.hpp>
 #include <twinsite/site/hardware_edit.hpp>
 #include <twinsite/site/lun_size.hpp>
+#include <twinsite/site/windows.hpp>
 
 #include <fmt/format.h>
 
@@ -106,10 +108,10 @@ Status design_vm_disks(Environment& env, VmDesign& design, const site::Topology&
         return {};
     }
     std::string first = add.site.empty() ? add.vm.luns.front()
-                                         : TRY(lun_for_site(env, topology, add.site, add.vm.name)) +
-                                               "/" + add.vm.name;
-    if (add.vm.config.empty() || !add.image.empty() || add.disk_mib > 0) {
-        first = with_default_image(topology, first, add.vm.name);
+                                         : TRY(lun_for_site(env, topology, add.site, add.vm.name));
+    if (!add.site.empty() || (holds_image_files(topology.lun(first)) &&
+                              (add.vm.config.empty() || !add.image.empty() || add.disk_mib > 0))) {
+        first = default_disk_name(topology, first, add.vm.name);
     }
     TRY(design_vm_disk(env, design, first, {add.image, add.disk_mib},
                        !add.site.empty() || add.disk_mib > 0));
@@ -121,7 +123,8 @@ Status design_vm_disks(Environment& env, VmDesign& design, const site::Topology&
     const std::string lun = first.substr(0, first.find('/'));
     int number = 1;
     for (const AdditionalDisk& disk : more) {
-        const std::string name = additional_disk_name(topology, lun, add.vm.name, ++number);
+        const std::string name =
+            default_disk_name(topology, lun, fmt::format("{}-{}", add.vm.name, ++number));
         TRY(design_vm_disk(env, design, name, disk, true));
     }
     return {};
@@ -211,7 +214,13 @@ Result<DomainFile> original_domain(Environment& env, const site::Topology& topol
         return DomainFile::read(TRY(find_vm(topology, add.like))->config);
     }
     if (add.vm.config.empty()) {
-        return generate_domain(env, topology, add);
+        AddVmRequest bridged = add;
+        bridged.bridges.clear();
+        for (const std::string& network : add.networks) {
+            bridged.bridges.push_back(TRY(bridge_of_network(topology, network)));
+        }
+        std::ranges::copy(add.bridges, std::back_inserter(bridged.bridges));
+        return generate_domain(env, topology, bridged);
     }
     const std::string text = TRY(read_input(add.vm.config));
     auto file = DomainFile::parse(text, add.vm.config);
@@ -308,6 +317,8 @@ Status design_vm_domain(Environment& env, VmDesign& design, const AddVmRequest& 
     TRY(design_vm_hardware(design, add, domain));
     TRY(add.adjust_domain ? add.adjust_domain(domain) : Status());
     site::complete_identity(domain, system_random);
+    site::apply_windows_settings(domain, system_random);
+    TRY(add_virtual_ports(env, topology, domain).map([](const auto&) {}));
     TRY(design_vm_firmware(env, design, add, domain));
     site::add_target_logins(domain, topology);
     site::apply_failover_settings(domain);

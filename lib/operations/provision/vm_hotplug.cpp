@@ -6,6 +6,7 @@
 
 #include <twinsite/grant/domain.hpp>
 #include <twinsite/site/hardware_edit.hpp>
+#include <twinsite/site/rate_limits.hpp>
 
 #include <fmt/format.h>
 
@@ -147,6 +148,15 @@ Result<deploy::Program> hotplug_command(const HardwareGoal& goal, const site::Xm
     }
     if (!goal.requested.contains({change.kind, change.device})) {
         return needs_restart("this was changed earlier");
+    }
+    if (const site::RateLimit* limit = site::rate_limit_called(change.kind)) {
+        const std::int64_t value =
+            site::limit_of(*site::find_hardware(goal.domain, limit->device, change.device), *limit);
+        const DomainCommands guest(live);
+        return deploy::Program{limit->unit.empty()
+                                   ? guest.limit_nic(change.device, value / 1024)
+                                   : guest.limit_disk(change.device, limit->unit, value),
+                               {}};
     }
     const site::DomainSize size = site::domain_size(goal.domain);
     if (change.kind == "memory") {

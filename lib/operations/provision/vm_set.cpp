@@ -8,6 +8,7 @@
 #include <twinsite/operations/kept_hosts.hpp>
 #include <twinsite/site/domain.hpp>
 #include <twinsite/site/ids.hpp>
+#include <twinsite/site/rate_limits.hpp>
 
 #include <fmt/format.h>
 
@@ -237,7 +238,8 @@ Step hotplug_step(Environment& env, const SetVmRequest& request, const SharedVmC
     for (const auto& each : site::hardware_changes(change->storage, current, change->goal.domain)) {
         if (const auto command = hotplug_command(change->goal, current, each)) {
             step.details.push_back(fmt::format("{}$ {}", change->host, join(command->argv, " ")));
-            step.effect = each.to.empty() ? Effect::destructive : step.effect;
+            const bool unplugs = each.to.empty() && site::rate_limit_called(each.kind) == nullptr;
+            step.effect = unplugs ? Effect::destructive : step.effect;
         } else {
             expected.push_back({each, command.error().message});
         }

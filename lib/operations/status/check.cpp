@@ -8,6 +8,7 @@
 #include <twinsite/operations/inspection.hpp>
 #include <twinsite/operations/json.hpp>
 #include <twinsite/operations/local_checks.hpp>
+#include <twinsite/operations/networks.hpp>
 #include <twinsite/site/check.hpp>
 #include <twinsite/site/present.hpp>
 #include <twinsite/site/storage.hpp>
@@ -182,6 +183,7 @@ Result<CheckReport> check_topology(Environment& env, const CheckRequest& request
         }
         if (env.cluster.acts() && topology.node(env.node) != nullptr) {
             add_findings(findings, check_logins(env, topology));
+            add_findings(findings, probe_networks(env, topology, report.not_compared));
         }
         add_findings(findings, check_mirrors_here(env, topology));
         if (topology.policy.isolation == site::Isolation::majority) {

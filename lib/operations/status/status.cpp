@@ -1,5 +1,6 @@
 #include "lib/operations/core/takeover.hpp"
 #include "lib/operations/fencing/test_results.hpp"
+#include "lib/operations/status/backup_times.hpp"
 #include "lib/operations/status/survey.hpp"
 #include "lib/operations/vms/lease.hpp"
 #include "lib/operations/vms/migration_states.hpp"
@@ -116,9 +117,7 @@ Json map_vms_json(const site::SiteMap& map) {
                        {"disabled", vm.disabled},
                        {"degraded", vm.degraded},
                        {"outage", vm.outage}});
-        if (vm.backed_up) {
-            vms.back()["last_backup"] = *vm.backed_up;
-        }
+        add_backup_times(vms.back(), vm);
     }
     return vms;
 }

@@ -4,6 +4,7 @@
 #include "lib/operations/storage/images.hpp"
 #include "lib/operations/storage/multipath.hpp"
 
+#include <twinsite/operations/disks/guests.hpp>
 #include <twinsite/site/datastore.hpp>
 
 #include <fmt/format.h>
@@ -78,10 +79,24 @@ std::string topology_entry_of(const site::Topology& topology, const std::string&
     return holds_image_files(lun) ? lun->name : name;
 }
 
-std::string with_default_image(const site::Topology& topology, const std::string& name,
-                               const std::string& stem) {
-    const site::Lun* lun = topology.lun(name);
-    return holds_image_files(lun) ? driver_of(lun).disk_name(name, stem) : name;
+std::string default_disk_name(const site::Topology& topology, const std::string& lun,
+                              const std::string& stem) {
+    std::set<std::string> taken;
+    for (const site::Vm& vm : topology.vms) {
+        taken.insert(vm.volumes.begin(), vm.volumes.end());
+        if (holds_image_files(topology.lun(lun)) && std::ranges::count(vm.luns, lun) > 0) {
+            for (const site::DomainDisk& disk :
+                 site::domain_disks(topology, read_domain(vm).value_or(site::Xml()))) {
+                taken.insert(disk.place);
+            }
+        }
+    }
+    const DiskDriver& driver = driver_of(topology, lun);
+    std::string name = driver.disk_name(lun, stem);
+    for (int number = 1; taken.contains(name); ++number) {
+        name = driver.disk_name(lun, fmt::format("{}-disk{}", stem, number));
+    }
+    return name;
 }
 
 std::string iscsi_portal(const std::string& ip) {

@@ -28,9 +28,9 @@ const site::Lun* lun_of(const site::Topology& topology, const std::string& name)
 bool holds_image_files(const site::Lun* lun);
 /// What a VM lists in its "luns" to use the disk called NAME.
 std::string topology_entry_of(const site::Topology& topology, const std::string& name);
-/// NAME, or "NAME/STEM.qcow2" if that is a datastore.
-std::string with_default_image(const site::Topology& topology, const std::string& name,
-                               const std::string& stem);
+/// A new disk on LUN that is named after STEM: "red/web", or "red/web-disk1" if a VM has that one.
+std::string default_disk_name(const site::Topology& topology, const std::string& lun,
+                              const std::string& stem);
 /// "192.0.2.1:3260", "[2001:db8::1]:3260".
 std::string iscsi_portal(const std::string& ip);
 

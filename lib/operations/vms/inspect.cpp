@@ -1,5 +1,6 @@
 // What `vm show`, `vm load` and `vm console` need to know about one VM.
 #include "lib/operations/guest/commands.hpp"
+#include "lib/operations/status/backup_times.hpp"
 #include "lib/operations/vms/migration.hpp"
 
 #include <twinsite/base/text.hpp>
@@ -120,9 +121,7 @@ Result<Json> vm_details(Environment& env, const std::string& name) {
     details.update(vm_settings_json(topology, *vm));
     details["migration_targets"] = migration_targets(topology, snapshot.state, map, entry);
     details["failures"] = vm_failures_json(snapshot.state.resource(site::vm_id(name)));
-    if (entry.backed_up) {
-        details["last_backup"] = *entry.backed_up;
-    }
+    add_backup_times(details, entry);
     for (const char* key : {"consoles", "hardware", "cdroms", "pending"}) {
         details[key] = Json::array();
     }

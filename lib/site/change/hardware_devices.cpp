@@ -187,11 +187,13 @@ Status connect_nic(Xml& domain, const std::string& mac, const std::string& bridg
         if (nic.name != "interface" || known.emplace_back(hardware_name(nic)) != mac) {
             continue;
         }
+        const Xml* port = nic.child("virtualport");
         if ((nic.get("type") != "bridge" && nic.get("type") != "network") ||
-            nic.child("virtualport") != nullptr) {
+            (port != nullptr && (port->get("type") != "openvswitch" || nic.child("vlan")))) {
             return fail(ErrorKind::invalid_config,
                         fmt::format("NIC {} is not on a Linux bridge; edit the domain XML", mac));
         }
+        std::erase_if(nic.children, [](const Xml& part) { return part.name == "virtualport"; });
         nic.set("type", "bridge");
         nic.ensure("source").attributes = {{"bridge", bridge}};
         return {};

@@ -115,11 +115,18 @@ void drop_superseded(const SiteMap& map, const std::vector<Finding>& outages,
     });
 }
 
-/// Also sets `backed_up` in MAP's entries.
+/// Also sets the times of backups in MAP's entries.
 std::vector<Finding> check_backup_ages(const Topology& topology, const Xml& cib, SiteMap& map) {
     std::vector<Finding> findings;
     const auto backups = last_backups(cib);
+    const auto shown = [facts = backup_facts(cib)](const std::string& fact, bool expected) {
+        const std::int64_t time = time_in(facts, fact);
+        return expected || time > 0 ? std::optional(time) : std::nullopt;
+    };
     for (VmEntry& vm : map.vms) {
+        vm.restore_proven =
+            shown(proven_restore_fact(vm.vm->name), is_test_scheduled(topology, *vm.vm));
+        vm.copied_offsite = shown(offsite_fact(vm.vm->name), is_copied_offsite(topology, *vm.vm));
         const auto found = backups.find(vm.vm->name);
         const std::int64_t last = found == backups.end() ? 0 : found->second;
         const bool scheduled = is_scheduled(topology, *vm.vm);
@@ -168,6 +175,7 @@ ClusterAssessment assess(const Topology& topology, const ClusterSnapshot& snapsh
     check_datastore_state(topology, state, findings);
     append(check_backup_ages(topology, snapshot.cib, map));
     append(check_backup_schedule(topology, snapshot.cib));
+    append(check_backup_safeguards(topology, snapshot.cib, snapshot.now));
     sort_findings(findings);
     return {std::move(map), std::move(findings)};
 }

@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <optional>
 #include <set>
 
 namespace twinsite::site {
@@ -15,6 +16,37 @@ namespace {
 constexpr const char* backup_set_id = "twinsite-backups";
 constexpr std::string_view backup_key_prefix = "last-backup-";
 constexpr std::int64_t backup_hour_s = 3600;
+constexpr std::int64_t backup_day_s = 24 * backup_hour_s;
+constexpr std::int64_t latest_time = std::int64_t{1} << 37;
+
+std::string last_backup_fact(const std::string& vm) {
+    return std::string(backup_key_prefix) + vm;
+}
+
+Finding backup_finding(const char* code, Severity severity, std::string where,
+                       std::string problem) {
+    return {code, severity, std::move(where), std::move(problem),
+            std::string(finding_kind(code)->remedy)};
+}
+
+std::optional<Finding> check_restore_test(const Topology& topology, const Vm& vm,
+                                          const Values& facts, std::int64_t now) {
+    if (const auto error = facts.find(restore_failure_fact(vm.name)); error != facts.end()) {
+        return backup_finding("restore-test-failed", Severity::warning, vm_id(vm.name),
+                              fmt::format("the test restore of {} has failed: {}", vm.name,
+                                          printable(error->second, 600)));
+    }
+    const std::int64_t last = time_in(facts, proven_restore_fact(vm.name));
+    if (!is_test_scheduled(topology, vm) ||
+        now - last <= topology.backup.test.every_days * backup_day_s * 3 / 2) {
+        return {};
+    }
+    return backup_finding("restore-test-overdue", last == 0 ? Severity::notice : Severity::warning,
+                          vm_id(vm.name),
+                          last == 0 ? fmt::format("{} has had no test restore yet", vm.name)
+                                    : fmt::format("the last test restore of {} was {} days ago",
+                                                  vm.name, (now - last) / backup_day_s));
+}
 
 } // namespace
 
@@ -47,15 +79,39 @@ std::string backup_failure_fact(const std::string& vm) {
     return vm.empty() ? "backup-failure" : "backup-failure-" + vm;
 }
 
+std::string offsite_fact(const std::string& vm) {
+    return "last-offsite-" + vm;
+}
+
+std::string proven_restore_fact(const std::string& vm) {
+    return "last-restore-test-" + vm;
+}
+
+std::string restore_attempt_fact(const std::string& vm) {
+    return "restore-attempt-" + vm;
+}
+
+std::string restore_failure_fact(const std::string& vm) {
+    return "restore-failure-" + vm;
+}
+
+std::int64_t time_in(const Values& facts, const std::string& name) {
+    const auto fact = facts.find(name);
+    return fact == facts.end() ? 0 : parse_integer(fact->second, 1, latest_time).value_or(0);
+}
+
 void forget_backups(Xml& cib, const std::string& vm) {
-    set_backup_fact(cib, std::string(backup_key_prefix) + vm, "");
-    set_backup_fact(cib, backup_failure_fact(vm), "");
+    for (const std::string& name :
+         {last_backup_fact(vm), backup_failure_fact(vm), offsite_fact(vm), proven_restore_fact(vm),
+          restore_attempt_fact(vm), restore_failure_fact(vm)}) {
+        set_backup_fact(cib, name, "");
+    }
 }
 
 std::map<std::string, std::int64_t> last_backups(const Xml& cib) {
     std::map<std::string, std::int64_t> times;
     for (const auto& [name, value] : backup_facts(cib)) {
-        const auto time = parse_integer(value, 1, std::int64_t{1} << 37);
+        const auto time = parse_integer(value, 1, latest_time);
         if (time && name.starts_with(backup_key_prefix)) {
             times.emplace(name.substr(backup_key_prefix.size()), *time);
         }
@@ -71,9 +127,9 @@ std::vector<Finding> check_backup_schedule(const Topology& topology, const Xml& 
     const Values facts = backup_facts(cib);
     const auto add_failure = [&](const std::string& vm, const std::string& where) {
         if (const auto error = facts.find(backup_failure_fact(vm)); error != facts.end()) {
-            findings.push_back({"backup-failed", Severity::warning, where,
-                                "the scheduled backup has failed: " + printable(error->second, 600),
-                                std::string(finding_kind("backup-failed")->remedy)});
+            findings.push_back(backup_finding("backup-failed", Severity::warning, where,
+                                              "the scheduled backup has failed: " +
+                                                  printable(error->second, 600)));
         }
     };
     add_failure("", topology.backup.to);
@@ -108,8 +164,38 @@ std::vector<Finding> check_backup_schedule(const Topology& topology, const Xml& 
     return findings;
 }
 
+std::vector<Finding> check_backup_safeguards(const Topology& topology, const Xml& cib,
+                                             std::int64_t now) {
+    std::vector<Finding> findings;
+    const Values facts = backup_facts(cib);
+    if (const auto error = facts.find(offsite_failure_fact);
+        error != facts.end() && !topology.backup.offsite.repository_file.empty()) {
+        findings.push_back(
+            backup_finding("offsite-copy-failed", Severity::warning, topology.backup.to,
+                           "the off-site copy has failed: " + printable(error->second, 600)));
+    }
+    // A copy has until the next backup is due.
+    const std::int64_t limit =
+        backup_age_limit(topology) + topology.backup.every_hours * backup_hour_s;
+    for (const Vm& vm : topology.vms) {
+        if (auto finding = check_restore_test(topology, vm, facts, now)) {
+            findings.push_back(*std::move(finding));
+        }
+        const std::int64_t copied = time_in(facts, offsite_fact(vm.name));
+        if (is_copied_offsite(topology, vm) && now - copied > limit) {
+            findings.push_back(backup_finding(
+                "offsite-copy-overdue", copied == 0 ? Severity::notice : Severity::warning,
+                vm_id(vm.name),
+                copied == 0 ? fmt::format("{} has no off-site copy yet", vm.name)
+                            : fmt::format("the newest off-site backup of {} is {} hours old",
+                                          vm.name, (now - copied) / backup_hour_s)));
+        }
+    }
+    return findings;
+}
+
 Xml backup_record(const std::string& vm, std::int64_t time) {
-    const std::string name = std::string(backup_key_prefix) + vm;
+    const std::string name = last_backup_fact(vm);
     Xml options{"crm_config", {}, {}};
     options.add({"cluster_property_set", {{"id", backup_set_id}}, {}})
         .add({"nvpair", {{"id", name}, {"name", name}, {"value", std::to_string(time)}}, {}});
@@ -133,6 +219,29 @@ bool may_record_backup(const Topology& topology, const ClusterState& state) {
 
 bool is_scheduled(const Topology& topology, const Vm& vm) {
     return !topology.backup.to.empty() && vm.backup;
+}
+
+bool is_test_scheduled(const Topology& topology, const Vm& vm) {
+    return is_scheduled(topology, vm) && vm.test_restore && topology.backup.test.every_days > 0;
+}
+
+bool is_copied_offsite(const Topology& topology, const Vm& vm) {
+    return is_scheduled(topology, vm) && !topology.backup.offsite.repository_file.empty();
+}
+
+std::string next_restore_test(const Topology& topology, const Values& facts, std::int64_t now) {
+    std::map<std::int64_t, std::string> by_attempt;
+    for (const Vm& vm : topology.vms) {
+        const std::int64_t backup = time_in(facts, last_backup_fact(vm.name));
+        const std::int64_t attempt = time_in(facts, restore_attempt_fact(vm.name));
+        const bool is_due = facts.contains(restore_failure_fact(vm.name))
+                                ? attempt < backup
+                                : now - attempt >= topology.backup.test.every_days * backup_day_s;
+        if (is_test_scheduled(topology, vm) && backup > 0 && (is_due || attempt > now)) {
+            by_attempt.emplace(attempt, vm.name);
+        }
+    }
+    return by_attempt.empty() ? "" : by_attempt.begin()->second;
 }
 
 std::int64_t backup_age_limit(const Topology& topology) {

@@ -301,6 +301,10 @@ constexpr auto kinds = std::to_array<FindingKind>({
     {"datastore-unavailable", cluster, "A host cannot use a datastore",
      "The datastore is running, but the host has not mounted it or gets no response.",
      "Check the host's storage network, and its log for messages of nfs-mount."},
+    {"network-disconnected", cluster, "A guest network does not connect all hosts",
+     "A probe frame did not pass. A VM that moves to such a host loses that network.",
+     "Add the VLAN to the switch port of the named host, or run \"twinsite sync --yes\" if the "
+     "host lacks the bridge."},
     {"vm-backup-overdue", cluster, "A scheduled backup is overdue",
      "The VM has no good backup from the last 1.5 intervals.",
      "See \"journalctl -u twinsite-backup.service\" on the first online backup node, or run "
@@ -309,6 +313,20 @@ constexpr auto kinds = std::to_array<FindingKind>({
      "For example, the destination is full, not mounted or another cluster's.",
      "Correct the reported cause, and run \"twinsite backup --scheduled\" on the first online "
      "backup node."},
+    {"restore-test-failed", cluster, "A test restore has failed",
+     "The backup is damaged, its guest did not boot, or the host could not run the test.",
+     "Correct the reported cause, and run \"twinsite restore VM --from DIRECTORY --test\"."},
+    {"restore-test-overdue", cluster, "A scheduled test restore is overdue",
+     "The VM has passed no test in the last 1.5 intervals. Before its first, this is a notice.",
+     "See \"journalctl -u twinsite-backup.service\" on the first online backup node."},
+    {"offsite-copy-failed", cluster, "The off-site copy has failed",
+     "restic cannot open or write to its repository, or did not finish before the next backup.",
+     "Correct the reported cause, and run \"twinsite backup --scheduled\" on the first online "
+     "backup node."},
+    {"offsite-copy-overdue", cluster, "An off-site copy is overdue",
+     "The VM has no off-site backup from the last 2.5 intervals. Before its first, this is a "
+     "notice.",
+     "See \"journalctl -u twinsite-backup.service\" on the first online backup node."},
     {"volume-not-backed-up", cluster, "A volume is in no scheduled backup",
      "The schedule covers only the disks of VMs. This volume is unused, is exported to other "
      "initiators, or belongs to a VM that is excluded.",

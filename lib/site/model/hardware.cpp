@@ -3,6 +3,7 @@
 #include <twinsite/base/text.hpp>
 #include <twinsite/site/firmware_state.hpp>
 #include <twinsite/site/hardware.hpp>
+#include <twinsite/site/rate_limits.hpp>
 
 #include <fmt/format.h>
 
@@ -121,6 +122,7 @@ std::vector<HardwareItem> hardware_of(const Topology& topology, const Xml& domai
             items.push_back({"cdrom", hardware_name(device), hardware_source(device, "empty")});
         }
     }
+    std::ranges::move(limits_in(domain), std::back_inserter(items));
     return items;
 }
 
@@ -146,6 +148,12 @@ std::vector<HardwareChange> hardware_changes(const Topology& topology, const Xml
             changes.push_back({item.kind, item.device, old, item.value});
         }
     }
+    // A limit comes and goes with its device.
+    std::erase_if(changes, [&](const HardwareChange& change) {
+        const RateLimit* limit = rate_limit_called(change.kind);
+        return limit != nullptr && (!find_hardware(from, limit->device, change.device) ||
+                                    !find_hardware(completed, limit->device, change.device));
+    });
     return changes;
 }
 

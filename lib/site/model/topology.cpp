@@ -131,6 +131,11 @@ std::vector<std::string> Vm::disks() const {
     return all;
 }
 
+const Network* Topology::network(std::string_view name) const {
+    const auto found = std::ranges::find(networks, name, &Network::name);
+    return found == networks.end() ? nullptr : &*found;
+}
+
 const Node* Topology::node(std::string_view name) const {
     return find_named(nodes, name);
 }

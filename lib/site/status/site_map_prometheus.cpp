@@ -143,20 +143,30 @@ std::string headroom(const SiteMap& map) {
     return out;
 }
 
-std::string backup_metrics(const SiteMap& map) {
-    constexpr std::string_view name = "ha_cluster_twinsite_vm_last_backup_timestamp_seconds";
+std::string vm_time_metric(const SiteMap& map, std::optional<std::int64_t> VmEntry::*time,
+                           std::string_view name, std::string_view help) {
     std::string out;
     for (const VmEntry& vm : map.vms) {
-        if (!vm.backed_up) {
-            continue;
+        if (const auto& value = vm.*time) {
+            if (out.empty()) {
+                head(out, name, help);
+            }
+            out += fmt::format("{}{{vm=\"{}\"}} {}\n", name, prometheus_label(vm.vm->name), *value);
         }
-        if (out.empty()) {
-            head(out, name, "Time of the last good backup; 0 if a scheduled VM has none");
-        }
-        out +=
-            fmt::format("{}{{vm=\"{}\"}} {}\n", name, prometheus_label(vm.vm->name), *vm.backed_up);
     }
     return out;
+}
+
+std::string backup_metrics(const SiteMap& map) {
+    return vm_time_metric(map, &VmEntry::backed_up,
+                          "ha_cluster_twinsite_vm_last_backup_timestamp_seconds",
+                          "Time of the last good backup; 0 if a scheduled VM has none") +
+           vm_time_metric(map, &VmEntry::restore_proven,
+                          "ha_cluster_twinsite_vm_last_restore_test_timestamp_seconds",
+                          "Time of the last test restore that passed; 0 if none has yet") +
+           vm_time_metric(map, &VmEntry::copied_offsite,
+                          "ha_cluster_twinsite_vm_last_offsite_backup_timestamp_seconds",
+                          "Time of the newest backup with an off-site copy; 0 if none has yet");
 }
 
 std::string finding_metrics(const std::vector<Finding>& findings) {

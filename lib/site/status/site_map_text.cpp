@@ -128,6 +128,13 @@ Row vm_row(const SiteMap& map, const VmEntry& vm) {
                  : fmt::format("backup {} h ago",
                                std::max<std::int64_t>(map.now - *vm.backed_up, 0) / 3600)});
     }
+    if (vm.restore_proven) {
+        row.push_back(
+            {*vm.restore_proven == 0
+                 ? "restore untested"
+                 : fmt::format("restore tested {} d ago",
+                               std::max<std::int64_t>(map.now - *vm.restore_proven, 0) / 86400)});
+    }
     return row;
 }
 

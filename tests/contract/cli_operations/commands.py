@@ -43,6 +43,8 @@ ROWS = [
     Row("sync", setup=CROWD),
     Row("apply"),
     Row("balance", "--min-hours 0", setup=LOAD),
+    Row("network add", "dmz --bridge absent0 --vlan 20", error="the hosts are not ready"),
+    Row("network remove", "dmz", error="there is no network"),
     Row("vm remove", "cyan --confirm cyan"),
     Row("vm add", "new --config /missing.xml --lun blue", error="missing.xml"),
     Row("vm fix", "rot", setup=DISK),

@@ -48,6 +48,22 @@ TEST(MultipathFiles, only_a_file_that_configures_other_devices_gets_a_warning) {
     EXPECT_EQ(count(for_all_vendors), 1U);
 }
 
+TEST(MultipathFiles, an_entry_that_also_hides_later_paths_gets_a_warning) {
+    const auto warning = [](const std::string& entry, const std::string& more = "") {
+        const std::string text = "blacklist {\ndevnode \"" + entry + "\"\n}\n" + more;
+        std::string all;
+        for (const Check& check :
+             check_multipath_files({"h1", {{multipath_main_file, text}}}, {})) {
+            all += check.text.find("blacklists") == std::string::npos ? "" : check.text;
+        }
+        return all;
+    };
+    EXPECT_THAT(warning("^sda"), HasSubstr("also blacklists sdaa"));
+    EXPECT_THAT(warning("^sd[b-c][0-9]*"), HasSubstr("also blacklists sdba"));
+    EXPECT_EQ(warning("^sda$"), "");
+    EXPECT_EQ(warning("^sda", "blacklist_exceptions {\ndevnode ^sda[a-z]\n}"), "");
+}
+
 TEST(MultipathFiles, conflicts_are_named) {
     for (const auto& [text, expected] : std::map<std::string, std::string>{
              {"defaults{\r\n\tpolling_interval\t\"10\"\r\n}", "polling_interval to \"10\""},

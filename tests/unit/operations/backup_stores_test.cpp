@@ -207,5 +207,105 @@ TEST_F(BackupStores, a_deleted_vm_returns_with_its_settings_but_overwrites_no_da
     EXPECT_THAT(read_file(vm.config).value(), HasSubstr(std::string(32, '1')));
 }
 
+TEST_F(BackupStores, the_schedule_keeps_monthly_backups_beyond_the_newest) {
+    edit(setting({"backup", "keep_monthly"}, "3"));
+    for (int run = 0; run < 9; ++run) {
+        fake.clock.pause(std::chrono::days(run < 5 ? 31 : 0));
+        ASSERT_THAT(next_day(), ElementsAre());
+    }
+    const auto kept = inspect_backups(fake.env, {"web", store}, {.list = true}).value().backups;
+    ASSERT_GE(kept.size(), 3U);
+    EXPECT_LE(kept.size(), 4U);
+    EXPECT_GT(kept.back().time - kept.front().time, 28 * 86400);
+    EXPECT_TRUE(
+        inspect_backups(fake.env, {"web", store, kept.front().number}, {.verify = true})->status);
+}
+
+class BackupSafeguards : public BackupStores {
+protected:
+    BackupSafeguards() {
+        edit(setting({"backup", "offsite"}, R"({"repository_file": "/r", "password_file": "/p"})"));
+        edit(setting({"backup", "test"}, R"({"every_days": 7, "check": "/check", "timeout": 9})"));
+        fake.put("h1", "/proc/meminfo", "MemAvailable: 999999 kB\n");
+        fake.intercept = [this](const Words& argv) -> std::optional<Result<std::string>> {
+            if (argv[0] == "restic" || argv[0] == "/check") {
+                const std::string& verb =
+                    calls.emplace_back(argv[0] == "restic" ? argv[6] : "check");
+                return verb == failing ? fail(ErrorKind::internal, "no") : Result<std::string>("");
+            }
+            if (argv[0] == "qemu-img") { // the overlay is in the directory of the test guest
+                guest =
+                    std::filesystem::path(argv.back()).parent_path().filename().string().substr(9);
+            }
+            if (argv[0] == "virsh" && argv[1] == "list" && !guest.empty()) {
+                return argv.back() == "--state-running" ? guest : "";
+            }
+            return {};
+        };
+    }
+
+    /// Runs the schedule after so many HOURS. Returns the calls of restic and of the check.
+    std::string after(int hours) {
+        fake.clock.pause(std::chrono::hours(hours));
+        calls.clear();
+        guest.clear();
+        error_of(BackupRequest{.scheduled = true, .mount = [](const auto&, const auto&) {
+                                   return std::make_shared<int>();
+                               }});
+        calls.erase(std::unique(calls.begin(), calls.end()), calls.end());
+        return join(calls, " ");
+    }
+
+    Words codes(int days_later = 0) {
+        Words all;
+        for (const auto& each :
+             site::check_backup_safeguards(load_topology(fake.env).value(), fake.cluster.cib,
+                                           fake.env.unix_time_ms() / 1000 + days_later * 86400L)) {
+            all.push_back(each.code);
+        }
+        return all;
+    }
+
+    Words calls;
+    std::string failing;
+    std::string guest;
+};
+
+TEST_F(BackupSafeguards, each_backup_is_copied_once_and_one_is_tested_each_week) {
+    EXPECT_THAT(codes(), ElementsAre("restore-test-overdue", "offsite-copy-overdue"));
+    EXPECT_EQ(after(24), "cat backup unlock forget check");
+    EXPECT_EQ(after(0), "");
+    EXPECT_THAT(codes(), ElementsAre());
+    EXPECT_THAT(codes(3), ElementsAre("offsite-copy-overdue"));
+    edit(setting({"backup", "offsite", "append_only"}, "true"));
+    EXPECT_EQ(after(24), "cat backup");
+    EXPECT_EQ(after(6 * 24), "cat backup check");
+}
+
+TEST_F(BackupSafeguards, a_failed_copy_is_retried_and_costs_no_backup_and_no_snapshot) {
+    failing = "backup";
+    EXPECT_EQ(after(24), "cat backup check");
+    EXPECT_THAT(codes(), ElementsAre("offsite-copy-failed", "offsite-copy-overdue"));
+    EXPECT_THAT(listing(), ElementsAre("vm:web 1"));
+    failing.clear();
+    EXPECT_EQ(after(0), "cat backup unlock forget");
+    EXPECT_THAT(codes(), ElementsAre());
+}
+
+TEST_F(BackupSafeguards, a_failed_test_is_repeated_after_the_next_backup) {
+    failing = "check";
+    after(24);
+    EXPECT_THAT(codes(), ElementsAre("restore-test-failed"));
+    EXPECT_EQ(after(0), "");
+    failing.clear();
+    fake.put("h1", "/proc/meminfo", "MemAvailable: 9999 kB\n");
+    EXPECT_EQ(after(24), "cat backup unlock forget");
+    EXPECT_THAT(site::backup_facts(fake.cluster.cib)[site::restore_failure_fact("web")],
+                HasSubstr("9 MiB of memory available"));
+    fake.put("h1", "/proc/meminfo", "MemAvailable: 999999 kB\n");
+    after(24);
+    EXPECT_THAT(codes(), ElementsAre());
+}
+
 } // namespace
 } // namespace twinsite::operations

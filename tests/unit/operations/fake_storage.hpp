@@ -24,7 +24,9 @@ public:
     std::optional<site::Xml> guest;               ///< its live XML, on h1
     bool paused = false;
     int requests_until_failure = -1;
-    std::string failing_verb;      ///< of virsh
+    std::string failing_verb; ///< of virsh
+    /// Answers a command of a session in place of these hosts.
+    std::function<std::optional<Result<std::string>>(const Words&)> intercept;
     std::string mount_point = "/"; ///< of the backups
 
     FakeStorage() {
@@ -123,6 +125,11 @@ private:
         }
         if (verb == "run" && request.size() > 4 && request[4] == failing_verb) {
             return fail(ErrorKind::internal, "virsh failed");
+        }
+        if (auto reply = verb == "run" && intercept
+                             ? intercept({request.begin() + 3, request.end()})
+                             : std::nullopt) {
+            return reply->map([](const std::string& text) { return Words{text}; });
         }
         if (verb == "run") {
             return Words{output_of(node, {request.begin() + 3, request.end()}, request[2])};
