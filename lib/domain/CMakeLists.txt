@@ -1,1 +1,1 @@
-twinsite_library(domain SOURCES editor.cpp source.cpp LINK twinsite_base)
+twinsite_library(domain SOURCES editor.cpp overlay.cpp source.cpp LINK twinsite_base)

@@ -1,9 +1,9 @@
 #include "lib/vmware/workbook.hpp"
 
 #include "lib/vmware/spreadsheet.hpp"
-#include "lib/vmware/zipped_xml.hpp"
 
 #include <twinsite/base/text.hpp>
+#include <twinsite/xml/zipped_xml.hpp>
 
 #include <fmt/format.h>
 
@@ -14,6 +14,9 @@
 namespace twinsite::vmware {
 
 namespace {
+
+using xml::XmlEvent;
+using xml::ZipArchive;
 
 constexpr std::size_t longest_cell = 255;
 constexpr std::size_t most_shared_strings = std::size_t{1} << 22;

@@ -36,11 +36,12 @@ def scheduled(lab: Lab) -> None:
     settings = ", ".join(documented(PAGE, start) for start in ('"test":', '"offsite":'))
     check = lab.in_guest("ls /usr/lib/postgresql/*/bin/pg_isready").strip()
     edit = f'.backup = {{"to": "{STORE}", "keep_monthly": 12, {settings}}} | .vms.{GUEST}.guest_check = ["{check}"]'
-    lab.run(f"jq '{edit}' {TOPOLOGY} >edited && cat edited >{TOPOLOGY} && twinsite sync --yes")
 
     def back_up() -> None:
         wait_for("rows to back up", lambda: len(lab.client.commits) >= 50, RECOVERY)
         ROWS.write_text(json.dumps(sorted(lab.client.stored_rows())))
+        # Only now, because the timer may also fire by itself.
+        lab.run(f"jq '{edit}' {TOPOLOGY} >edited && cat edited >{TOPOLOGY} && twinsite sync --yes")
         run_timer(lab.hosts)
 
     with lab.committing() as measure:

@@ -81,8 +81,7 @@ Status RunningTrial::boot(const site::Xml& domain) {
                         fmt::format("/var/log/swtpm/libvirt/qemu/{}-swtpm.log", guest_.name)},
                        longest_trial_silence));
     TRY(session_.defer(DomainCommands(guest_.name).destroy(), longest_trial_silence));
-    TRY(session_.execute({"virsh", "create", "/dev/stdin"}, site::to_text(domain),
-                         trial_start_timeout));
+    TRY(session_.execute(DomainCommands::create(), site::to_text(domain), trial_start_timeout));
     // If the host runs out of memory, the kernel is to kill this guest and no other.
     const auto pid = session_.run({"cat", fmt::format("/run/libvirt/qemu/{}.pid", guest_.name)});
     return pid ? session_.execute({"choom", "--adjust=1000", "--pid", std::string(trim(*pid))})

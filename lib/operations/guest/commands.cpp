@@ -32,6 +32,10 @@ Session::Words DomainCommands::start_copy(const std::string& disk, bool synchron
     return argv;
 }
 
+Session::Words DomainCommands::create() {
+    return {"virsh", "create", "/dev/stdin"};
+}
+
 Session::Words DomainCommands::overview() {
     return {"virsh", "--readonly", "list", "--all"};
 }

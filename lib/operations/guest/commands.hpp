@@ -28,6 +28,8 @@ public:
     static Words volume_path(const std::string& pool, const std::string& volume);
     /// Succeeds if libvirt can start the domain XML on its input. Starts nothing.
     static Words validate(bool xen);
+    /// Starts the domain XML on its input, without defining it.
+    static Words create();
 
     /// Without a URI, of the default hypervisor.
     [[nodiscard]] Words dump_xml(const std::string& uri = {}) const;

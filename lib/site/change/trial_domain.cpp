@@ -1,5 +1,6 @@
 #include "lib/site/model/domain_elements.hpp"
 
+#include <twinsite/domain/overlay.hpp>
 #include <twinsite/site/domain_edit.hpp>
 #include <twinsite/site/firmware_state.hpp>
 #include <twinsite/site/trial_domain.hpp>
@@ -30,29 +31,15 @@ Xml overlay_disk(const Xml& saved, const TrialGuest& guest, const std::string& d
                                   "blockio", "geometry", "readonly"});
     disk.attributes = {{"type", "file"}, {"device", "disk"}};
     disk.add({"driver", {{"name", "qemu"}, {"type", "qcow2"}, {"cache", "unsafe"}}, {}});
-    disk.add({"source", {{"file", guest.overlay_of(device)}}, {}});
-    Xml source{"source",
-               {{"file", guest.base_of(device)}},
-               {{"seclabel", {{"model", "dac"}, {"relabel", "no"}}, {}}}};
-    for (const Xml* holder : {&saved, &child_or_empty(saved, "source")}) {
-        if (const Xml* encryption = holder->child("encryption")) {
-            source.add(*encryption);
-        }
-    }
-    // The empty element keeps qemu from opening a backing file that the image names.
-    disk.add({"backingStore",
-              {{"type", "file"}},
-              {{"format", {{"type", format_in_backup(saved)}}, {}},
-               std::move(source),
-               {"backingStore", {}, {}}}});
+    domain::add_overlay(disk, saved,
+                        {guest.overlay_of(device), guest.base_of(device), format_in_backup(saved)});
     return disk;
 }
 
 Xml trial_cd_drive(const Xml& saved, const TrialGuest& guest) {
     Xml drive = reduced_to(saved, {"target", "address", "readonly"});
     drive.attributes = {{"type", "file"}, {"device", "cdrom"}};
-    if (guest.has_seed_image &&
-        child_or_empty(saved, "source").get("file") == seed_image_path(guest.vm)) {
+    if (guest.has_seed_image && domain::medium_of(saved) == seed_image_path(guest.vm)) {
         drive.add({"source", {{"file", guest.seed_image()}}, {}});
     }
     return drive;

@@ -50,7 +50,7 @@ const std::map<std::string_view, Names> libraries{
     {"guard", {"attrd", "base", "hypervisor", "process", "xml"}},
     {"firmware", {"base", "domain", "initiator", "log", "xml"}},
     {"alerts", {"base", "process", "xml"}},
-    {"vmware", {"base", "site"}},
+    {"vmware", {"base", "site", "xml"}},
     {"operations",
      {"alerts", "arbiter", "attrd", "backup", "base", "block", "cluster", "config", "firmware",
       "deploy", "domain", "grant", "mirror", "multipath", "power", "process", "quorum", "site",
@@ -92,6 +92,7 @@ const std::map<std::string_view, Names> site_headers{
       "marks",
       "migration_hold",
       "migration_timeout",
+      "rate_limits",
       "state",
       "storage",
       "storage_references",
@@ -110,7 +111,7 @@ const std::map<std::string_view, Names> site_headers{
      {"assessment", "check", "domain_check", "placement_rules", "present", "self_fencing"}},
     {"change",
      {"addition", "change", "disk_move", "domain_edit", "drain", "go_live", "hardware_edit", "move",
-      "power", "preserved", "probe_history", "resolve", "xml_patch"}},
+      "power", "preserved", "probe_history", "resolve", "trial_domain", "windows", "xml_patch"}},
     {"importing", {"import"}},
     {"survey", {"survey"}},
 };
@@ -119,6 +120,7 @@ const std::map<std::string_view, Names> site_headers{
 const std::map<std::string_view, Names> c_libraries{
     {"libvirt/", {"lib/hypervisor"}},
     {"libxml/", {"lib/xml", "lib/cluster"}}, // Pacemaker's library hands out libxml2's nodes
+    {"zip.h", {"lib/xml"}},
     {"iscsi/", {"lib/initiator"}},
     {"crm/", {"lib/cluster"}},
     {"corosync/", {"lib/quorum"}},

@@ -11,7 +11,7 @@
 struct zip;
 struct _xmlTextReader; // NOLINT(*-reserved-identifier): libxml2's name
 
-namespace twinsite::vmware {
+namespace twinsite::xml {
 
 /// A start tag, an end tag or text. An empty element has both tags. Names have no prefix.
 class XmlEvent {
@@ -52,4 +52,4 @@ private:
     std::shared_ptr<zip> archive_;
 };
 
-} // namespace twinsite::vmware
+} // namespace twinsite::xml

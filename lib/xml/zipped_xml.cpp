@@ -1,7 +1,7 @@
-#include "lib/vmware/zipped_xml.hpp"
 
 #include <twinsite/base/handle.hpp>
 #include <twinsite/base/text.hpp>
+#include <twinsite/xml/zipped_xml.hpp>
 
 #include <fmt/format.h>
 #include <libxml/xmlreader.h>
@@ -9,7 +9,7 @@
 
 #include <algorithm>
 
-namespace twinsite::vmware {
+namespace twinsite::xml {
 
 namespace {
 
@@ -130,4 +130,4 @@ Status ZipArchive::read_xml(const std::string& name,
     return state == 0 ? Status() : unreadable_archive(printable(name) + " is damaged or encrypted");
 }
 
-} // namespace twinsite::vmware
+} // namespace twinsite::xml
