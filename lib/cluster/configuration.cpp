@@ -17,12 +17,46 @@
 #include <libxml/tree.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <cerrno>
 #include <cstdlib>
+#include <set>
 
 namespace twinsite::cluster {
 
 namespace {
+
+/// Pacemaker 2.1.5 stops escaping a value at its first non-ASCII character, so that such values
+/// make its XML malformed.
+void collect_unwritable(const site::Xml& element, std::set<std::string>& values) {
+    for (const auto& [name, value] : element.attributes) {
+        const auto first =
+            std::ranges::find_if(value, [](unsigned char each) { return each > 0x7f; });
+        if (std::string_view(first, value.end()).find_first_of("<&\"") != std::string_view::npos) {
+            values.insert(value);
+        }
+    }
+    for (const site::Xml& child : element.children) {
+        collect_unwritable(child, values);
+    }
+}
+
+/// Values that the cluster already has are its own business.
+Status check_writable(const site::Xml& present, const site::Xml& wanted) {
+    std::set<std::string> known;
+    std::set<std::string> values;
+    collect_unwritable(present, known);
+    collect_unwritable(wanted, values);
+    std::erase_if(values, [&](const std::string& value) { return known.contains(value); });
+    if (values.empty()) {
+        return {};
+    }
+    return fail(
+        ErrorKind::invalid_config,
+        fmt::format("Pacemaker cannot store <, & or \" after a non-ASCII character; nothing "
+                    "was changed: {}",
+                    printable(*values.begin(), 200)));
+}
 
 /// It has a root. Error internal when libxml2 cannot.
 Result<xml::Document> to_document(const site::Xml& xml) {
@@ -159,6 +193,7 @@ private:
         if (wanted == nullptr || mine == nullptr) {
             return fail(ErrorKind::internal, "the CIB has no configuration section");
         }
+        TRY(check_writable(*mine, *wanted));
         *mine = *wanted;
         const auto document = TRY(to_document(target));
         const int code = session_->cmds->replace(

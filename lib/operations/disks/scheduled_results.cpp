@@ -8,14 +8,20 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+
 namespace twinsite::operations {
 
 void note_scheduled_result(Environment& env, const std::string& fact, const std::string& what,
                            const Status& result) {
+    std::string reason = result ? "" : printable(result.error().message, 600);
+    // Pacemaker 2.1.5 cannot store every text with other characters than ASCII.
+    std::ranges::replace_if(
+        reason, [](unsigned char each) { return each > 0x7f; }, '?');
     bool failed_before = false;
     const Status noted = edit_cib(env, [&](site::Xml& cib) {
         failed_before = site::backup_facts(cib).contains(fact);
-        site::set_backup_fact(cib, fact, result ? "" : printable(result.error().message, 600));
+        site::set_backup_fact(cib, fact, reason);
         return Status();
     });
     const Status sent =
