@@ -9,7 +9,8 @@ target_compile_definitions(
   twinsite PRIVATE TWINSITE_VERSION="${PROJECT_VERSION}"
                    TWINSITE_REHEARSE="${CMAKE_INSTALL_FULL_LIBEXECDIR}/twinsite-lab/twinsite-rehearse")
 install(DIRECTORY ${PROJECT_SOURCE_DIR}/examples DESTINATION ${CMAKE_INSTALL_DOCDIR} PATTERN agent EXCLUDE)
-install(FILES ${PROJECT_SOURCE_DIR}/share/topology.schema.json DESTINATION ${TWINSITE_DATA_DIR})
+install(FILES ${PROJECT_SOURCE_DIR}/share/topology.schema.json ${PROJECT_SOURCE_DIR}/share/output.schema.json
+        DESTINATION ${TWINSITE_DATA_DIR})
 install(DIRECTORY ${PROJECT_SOURCE_DIR}/share/monitoring DESTINATION ${TWINSITE_DATA_DIR})
 install(DIRECTORY ${PROJECT_SOURCE_DIR}/share/systemd/ DESTINATION lib/systemd/system
         PATTERN 10-sandbox.conf EXCLUDE)

@@ -1,6 +1,8 @@
 // The layout of --help: commands grouped by task, each with an example.
 #include "cli/help.hpp"
 
+#include "cli/frontend/aliases.hpp"
+
 #include <twinsite/base/table.hpp>
 #include <twinsite/base/text.hpp>
 
@@ -52,11 +54,11 @@ constexpr auto help_entries = std::to_array<HelpEntry>({
     {task_inspect, "explain", "mirror-degraded"},
     {task_inspect, "whatif", "--fail site:rz1"},
     {task_inspect, "rehearse", "topology.json --report report.html"},
-    {task_guests, "vm list", ""},
+    {task_guests, "vm list", "--guests"},
     {task_guests, "vm show", "web"},
     {task_guests, "vm load", "web"},
     {task_guests, "vm start", "web --yes"},
-    {task_guests, "vm stop", "web --timeout 600 --yes"},
+    {task_guests, "vm stop", "web db --timeout 600 --yes"},
     {task_guests, "vm restart", "web --yes"},
     {task_guests, "vm migrate", "web --to rz1-b --yes"},
     {task_guests, "vm console", "web"},
@@ -66,6 +68,7 @@ constexpr auto help_entries = std::to_array<HelpEntry>({
     {task_guests, "vm add", "web --config web.xml --lun red/web --yes"},
     {task_guests, "vm set", "db --memory 8G --cpus 4 --add-disk 100G --yes"},
     {task_guests, "vm set", "db --cdrom tools.iso --yes"},
+    {task_guests, "vm tag", "web db --add production --yes"},
     {task_guests, "vm import", "erp erp.ova --site rz1 --network \"VM Network=br0\" --yes"},
     {task_guests, "vm fix", "web --yes"},
     {task_guests, "vm remove", "web --confirm web --yes"},
@@ -131,48 +134,9 @@ bool entry_belongs_to(const HelpEntry& entry, const std::string& command) {
     return entry.command == command || entry.command.starts_with(command + " ");
 }
 
-/// What stands for the value of OPTION, instead of the parser's type and validators.
-std::string value_placeholder(const CLI::Option& option) {
-    const std::string described = option.get_type_name();
-    const std::string type = described.substr(0, described.find(':'));
-    const bool number = type == "INT" || type == "UINT" || type == "FLOAT";
-    if (!number && type != "TEXT") {
-        // A placeholder such as NODE:DEVICE may contain a colon; validators have spaces or braces.
-        return described.find_first_of(" {") == std::string::npos ? described : type;
-    }
-    static const std::map<std::string_view, std::string> placeholders{
-        {"FILE", "topology cib corosync config events file image report"},
-        {"DIR", "dir"},
-        {"PATH", "drbd"},
-        {"FORMAT", "format output"},
-        {"VERSION", "for"},
-        {"ADDRESS", "ip"},
-        {"NODE:DEVICE", "disk"},
-        {"SITE", "home keep site"},
-        {"NAME", "attribute bridge confirm first like lun node policy user"},
-        {"NAME,...", "nodes without"},
-        {"TARGET", "to"},
-        {"SOURCE", "from"},
-        {"VM", "vm"},
-        {"FAILURE", "fail"},
-        {"COMMAND", "each"}};
-    const std::string name = option.get_name();
-    const std::string last_word = name.substr(name.rfind('-') + 1);
-    if (number) {
-        return last_word == "wait" ? "SECONDS" : "N";
-    }
-    for (const auto& [placeholder, words] : placeholders) {
-        if (std::ranges::count(split(words), last_word) > 0) {
-            return std::string(placeholder);
-        }
-    }
-    return "VALUE";
-}
-
 /// ": a, b" if OPTION takes one of a set of words, and its description does not name them all.
 std::string unmentioned_choices(const CLI::Option& option) {
-    const std::string type = option.get_type_name();
-    const auto choices = split(type.substr(std::min(type.find('{'), type.size())), "{,}");
+    const auto choices = choices_of(option);
     const bool mentioned = std::ranges::all_of(choices, [&](const std::string& choice) {
         return option.get_description().find(choice) != std::string::npos;
     });
@@ -213,20 +177,17 @@ std::string option_help(const CLI::Option& option) {
     return help_row(term, text, column);
 }
 
+const HelpEntry* entry_of(const CLI::App* command) {
+    return std::ranges::find_if(help_entries, [path = command_path(*command)](const auto& each) {
+        return entry_belongs_to(each, path);
+    });
+}
+
 std::string commands_help(const CLI::App& app) {
     constexpr std::size_t column = 15;
-    const auto entry_of = [](const CLI::App* command) {
-        return std::ranges::find_if(help_entries,
-                                    [path = command_path(*command)](const auto& each) {
-                                        return entry_belongs_to(each, path);
-                                    });
-    };
-    auto commands =
-        app.get_subcommands([](const CLI::App* each) { return !each->get_group().empty(); });
-    std::ranges::stable_sort(commands, {}, entry_of);
     std::string text;
     std::string_view heading;
-    for (const CLI::App* command : commands) {
+    for (const CLI::App* command : listed_commands(app)) {
         const auto* entry = entry_of(command);
         const std::string_view task =
             app.get_parent() == nullptr && entry != help_entries.end() ? entry->task : "Commands";
@@ -265,9 +226,58 @@ std::string command_path(const CLI::App& command) {
     return join(names, " ");
 }
 
+std::string value_placeholder(const CLI::Option& option) {
+    const std::string described = option.get_type_name();
+    const std::string type = described.substr(0, described.find(':'));
+    const bool number = type == "INT" || type == "UINT" || type == "FLOAT";
+    if (!number && type != "TEXT") {
+        // A placeholder such as NODE:DEVICE may contain a colon; validators have spaces or braces.
+        return described.find_first_of(" {") == std::string::npos ? described : type;
+    }
+    static const std::map<std::string_view, std::string> placeholders{
+        {"FILE", "topology cib corosync config events file image report"},
+        {"DIR", "dir"},
+        {"PATH", "drbd"},
+        {"FORMAT", "format output"},
+        {"VERSION", "for"},
+        {"ADDRESS", "ip"},
+        {"NODE:DEVICE", "disk"},
+        {"SITE", "home keep site"},
+        {"NAME", "attribute bridge confirm first like lun node policy user"},
+        {"NAME,...", "nodes without"},
+        {"TARGET", "to"},
+        {"SOURCE", "from"},
+        {"VM", "vm"},
+        {"FAILURE", "fail"},
+        {"COMMAND", "each"}};
+    const std::string name = option.get_name();
+    const std::string last_word = name.substr(name.rfind('-') + 1);
+    if (number) {
+        return last_word == "wait" ? "SECONDS" : "N";
+    }
+    for (const auto& [placeholder, words] : placeholders) {
+        if (std::ranges::count(split(words), last_word) > 0) {
+            return std::string(placeholder);
+        }
+    }
+    return "VALUE";
+}
+
+std::vector<std::string> choices_of(const CLI::Option& option) {
+    const std::string type = option.get_type_name();
+    return split(type.substr(std::min(type.find('{'), type.size())), "{,}");
+}
+
+std::vector<const CLI::App*> listed_commands(const CLI::App& app) {
+    auto commands =
+        app.get_subcommands([](const CLI::App* each) { return !each->get_group().empty(); });
+    std::ranges::stable_sort(commands, {}, entry_of);
+    return commands;
+}
+
 std::string help_text(const CLI::App& command) {
     const std::string path = command_path(command);
-    const std::string commands = commands_help(command);
+    const std::string commands = commands_help(command) + help_section("Also", aliases_help(path));
     std::string usage = fmt::format("Usage: twinsite{}{}{}", path.empty() ? "" : " ", path,
                                     commands.empty() ? "" : " COMMAND");
     std::string arguments;

@@ -1,5 +1,5 @@
 // twinsite: generates, checks and shows the configuration of a two-site cluster.
-#include "cli/frontend/console.hpp"
+#include "cli/frontend/confirmation.hpp"
 #include "cli/frontend/output.hpp"
 #include "cli/frontend/parser.hpp"
 #include "cli/frontend/system.hpp"
@@ -22,6 +22,9 @@ std::string usage_error(const Invocation& given, Context& context) {
     if (!given.error.empty()) {
         return given.error;
     }
+    if (given.ask && context.json) {
+        return "--ask cannot be combined with JSON output";
+    }
     std::string error = given.command->validate ? given.command->validate(context) : "";
     if (error.empty() && given.output != "text" && given.output != "json" &&
         std::ranges::count(given.command->formats, given.output) == 0) {
@@ -30,10 +33,7 @@ std::string usage_error(const Invocation& given, Context& context) {
     return error;
 }
 
-operations::Outcome execute(const Invocation& given, Context& context) {
-    operations::RunOptions& options = context.env.options;
-    options.yes |= given.command->style.immediate && !options.dry_run;
-    options.dry_run |= given.command->style.advisory && !options.yes;
+operations::Outcome execute(const Invocation& given, Context& context, Console& console) {
     operations::Operation operation = given.command->operation();
     operation.request = given.request;
     operation.command_line = quoted_words(context.words);
@@ -41,7 +41,7 @@ operations::Outcome execute(const Invocation& given, Context& context) {
         return line == join(context.words, " ") ? given.request
                                                 : parse_command_line(split(line))->request;
     };
-    return operations::run(context.env, operation);
+    return run_confirmed(given, context, console, operation);
 }
 
 Exit dispatch(const std::vector<std::string>& words) {
@@ -60,7 +60,7 @@ Exit dispatch(const std::vector<std::string>& words) {
     }
     const bool colour =
         colour_wanted(::isatty(STDOUT_FILENO) == 1, std::getenv("NO_COLOR"), std::getenv("TERM"));
-    Context context{env, given->output, given->output == "json", colour, false, words};
+    Context context{env, given->output, given->output == "json", colour, false, given->words};
     if (const std::string error = usage_error(*given, context); !error.empty()) {
         report(context, {ErrorKind::invalid_config, error}, Exit::usage);
         std::fprintf(stderr, "Run \"twinsite %s%s--help\" for usage.\n", given->path.c_str(),
@@ -68,10 +68,12 @@ Exit dispatch(const std::vector<std::string>& words) {
         return Exit::usage;
     }
     const Command& command = *given->command;
+    const bool brief = !given->verbose && !context.json && given->progress != "json" &&
+                       ::isatty(STDOUT_FILENO) == 1;
     console->options = {context.json, colour, given->progress,
-                        command.writes_data && command.writes_data()};
+                        command.writes_data && command.writes_data(), brief};
     if (command.operation && !(command.read_only && command.read_only())) {
-        return console->finish(execute(*given, context));
+        return console->finish(execute(*given, context, *console));
     }
     const auto exit = command.action(context);
     return exit ? *exit : console->finish(exit.error());

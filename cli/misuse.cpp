@@ -100,6 +100,12 @@ private:
         const CLI::App& parent = current();
         command_ = command_named(parent, word);
         if (command_ == nullptr) {
+            for (const CLI::App* noun : listed_commands(parent)) {
+                if (noun->get_name() == "vm" && command_named(*noun, word) != nullptr) {
+                    return fmt::format(R"(there is no command "{0}"; did you mean "vm {0}"?)",
+                                       word);
+                }
+            }
             return no_such(&parent == &app_ ? "command" : "command of " + command_path(parent),
                            word, names_of_commands(parent));
         }

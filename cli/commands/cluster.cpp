@@ -34,7 +34,8 @@ void declare_move(Command& command) {
          .required = true,
          .choices = {"vm", "lun", "disk"}},
         {"NAME", &request.name, "VM or LUN name. For a disk: VM, VM:DEVICE or VM:VOLUME", true},
-        {"--to", &request.to, "New home site. For a disk: LUN or LUN/VOLUME", true},
+        completing("site",
+                   {"--to", &request.to, "New home site. For a disk: LUN or LUN/VOLUME", true}),
         {"--with-lun", &request.with_lun, "Also move the VM's LUN and all other VMs on it"}};
     command.operation = [&request] {
         return request.kind == "disk"

@@ -92,11 +92,13 @@ void add_snapshot_commands(Command& snapshot) {
 
 void add_clone_command(Command& clone) {
     auto& request = clone.runs<operations::CloneRequest>();
-    clone.options = {{"VM", &request.vm, "The VM to clone; it keeps running", true},
-                     {"NAME", &request.name, "The name of the copy", true},
-                     {"--to", &request.to,
-                      "LUN for the new disks, or an unused LUN/VOLUME for the first (default: "
-                      "beside the original)"}};
+    clone.options = {
+        {"VM", &request.vm, "The VM to clone; it keeps running", true},
+        {"NAME", &request.name, "The name of the copy", true},
+        completing("lun volume",
+                   {"--to", &request.to,
+                    "LUN for the new disks, or an unused LUN/VOLUME for the first (default: "
+                    "beside the original)"})};
     add_first_boot_options(clone, request.cloud_init, request.no_start);
     add_freeze_options(clone, request.freeze);
 }
@@ -120,8 +122,9 @@ void add_backup_command(Command& command) {
     request.mount = backup::share_images;
     command.options = {
         subject_option(request.subject, false),
-        {"--to", &request.to,
-         "A directory, ssh://[USER@]HOST[:PORT]/DIRECTORY, or - for a raw image"},
+        completing("directory",
+                   {"--to", &request.to,
+                    "A directory, ssh://[USER@]HOST[:PORT]/DIRECTORY, or - for a raw image"}),
         {.names = "--keep",
          .target = &request.keep,
          .help = "Number of backups to keep (default: all)",
@@ -261,7 +264,8 @@ void add_restore_command(Command& command) {
         {.names = "--to",
          .target = &request.to,
          .help = "An unused volume, /FILE, ./FILE or - for each disk (default: restore in place)",
-         .commas = true},
+         .commas = true,
+         .completes = "volume"},
         bandwidth_option(request.bandwidth_mib),
         {"--list", &query.list, "Only list the backups; without SUBJECT, the newest of each"},
         {.names = "--verify",

@@ -77,7 +77,11 @@ void add_grant_commands(Command& root) {
     auto& request = acquire.runs<operations::AcquireGrantsRequest>();
     acquire.options = {
         {.names = "FILE", .target = &request.file, .help = "Domain or disk XML", .required = true},
-        {.names = "--to", .target = &request.to, .help = "File to create", .required = true},
+        {.names = "--to",
+         .target = &request.to,
+         .help = "File to create",
+         .required = true,
+         .type = "FILE"},
         {.names = "--domain", .target = &request.domain, .help = "Running domain for the disk"},
         {.names = "--target",
          .target = &request.targets,

@@ -3,7 +3,9 @@
 
 #include <twinsite/base/table.hpp>
 #include <twinsite/base/text.hpp>
+#include <twinsite/operations/guest_load.hpp>
 #include <twinsite/operations/listings.hpp>
+#include <twinsite/operations/load_history.hpp>
 #include <twinsite/operations/networks.hpp>
 #include <twinsite/site/hardware.hpp>
 
@@ -122,6 +124,8 @@ void declare_vm_show(Command& command) {
                                 {"Problem", "problem"},
                                 {"Host", "node"},
                                 {"Since", "on_node_since"},
+                                {"Addresses", "addresses"},
+                                {"Tags", "tags"},
                                 {"Home site", "home"},
                                 {"Preferred host", "host"},
                                 {"Allowed hosts", "allowed_hosts"},
@@ -145,9 +149,25 @@ void declare_vm_show(Command& command) {
 void declare_vm_load(Command& command) {
     auto& name = command.values<std::string>();
     bool& now = command.values<bool>();
+    bool& minutes = command.values<bool>();
     command.options = {{.names = "NAME", .target = &name, .help = "The VM", .required = true},
-                       {"--now", &now, "Show the running guest's counters instead"}};
-    command.action = [&name, &now](Context& context) -> Result<Exit> {
+                       {"--now", &now, "Show the running guest's counters instead"},
+                       {.names = "--minutes",
+                        .target = &minutes,
+                        .help = "Show the last hour by the minute, with disk latency",
+                        .excludes = {"--now"}}};
+    command.action = [&name, &now, &minutes](Context& context) -> Result<Exit> {
+        if (minutes) {
+            return print_listing(context, TRY(operations::vm_load_minutes(context.env, name)),
+                                 "minutes",
+                                 {{"MINUTE", "time"},
+                                  {"CPUS", "cpus"},
+                                  {"MEMORY", "memory_mib"},
+                                  {"DISK MiB/s", "disk_mib_s"},
+                                  {"IOPS", "disk_iops"},
+                                  {"LATENCY ms", "disk_latency_ms"},
+                                  {"NETWORK MiB/s", "network_mib_s"}});
+        }
         const Json load = TRY(now ? operations::vm_load_counters(context.env, name)
                                   : operations::vm_load_history(context.env, name));
         if (now) {
@@ -167,8 +187,9 @@ void declare_vm_load(Command& command) {
     };
 }
 
-Result<Exit> print_vm_listing(Context& context) {
-    const Json vms = TRY(operations::vm_listing(context.env));
+Result<Exit> print_vm_listing(Context& context, bool guests) {
+    Json vms = TRY(operations::vm_listing(context.env));
+    TRY(guests ? operations::add_guest_load(context.env, vms) : Status());
     return print_listing(context, vms, "vms",
                          {{"NAME", "name"},
                           {"STATE", "state"},
@@ -176,7 +197,11 @@ Result<Exit> print_vm_listing(Context& context) {
                           {"HOME", "home"},
                           {"MEMORY", "memory_mib"},
                           {"CPUS", "cpus"}},
-                         {{"PROBLEM", "problem"}});
+                         {{"USED MEMORY", "used_memory_mib"},
+                          {"USED CPUS", "used_cpus"},
+                          {"ADDRESSES", "addresses"},
+                          {"TAGS", "tags"},
+                          {"PROBLEM", "problem"}});
 }
 
 Result<Exit> print_lun_listing(Context& context) {
@@ -232,7 +257,10 @@ void declare_node_list(Command& command) {
 
 void add_listing_commands(Command& root) {
     Command& vm = root.command("vm", "");
-    vm.command("list", "List the VMs with their states and hosts").action = print_vm_listing;
+    Command& list = vm.command("list", "List the VMs with their states and hosts");
+    bool& guests = list.values<bool>();
+    list.options = {{"--guests", &guests, "Query their addresses and current usage over ssh"}};
+    list.action = [&guests](Context& context) { return print_vm_listing(context, guests); };
     declare_vm_show(vm.command("show", "Show a VM's state, hardware and pending changes"));
     declare_vm_load(vm.command("load", "Show a VM's hourly load during the last week"));
     root.command("lun", "").command("list", "List the LUNs and their replicas").action =

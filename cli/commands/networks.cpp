@@ -11,6 +11,7 @@ namespace {
 
 void declare_network_add(Command& add) {
     site::Network& network = add.runs<operations::AddNetworkRequest>().network;
+    add.object = {"network", &network.name};
     add.options = {
         {"NAME", &network.name, "Name of the network", true},
         {"--bridge", &network.bridge, "Linux or Open vSwitch bridge of the hosts", false, "BRIDGE"},
@@ -47,8 +48,9 @@ void add_network_commands(Command& root) {
     Command& network = root.command("network", "List, add or remove the guests' networks");
     declare_network_add(network.command("add", "Add a network, and create it on all hosts"));
     Command& remove = network.command("remove", "Remove a network that no VM uses");
-    remove.options = {{"NAME", &remove.runs<operations::RemoveNetworkRequest>().name,
-                       "Name of the network", true}};
+    std::string& name = remove.runs<operations::RemoveNetworkRequest>().name;
+    remove.object = {"network", &name};
+    remove.options = {{"NAME", &name, "Name of the network", true}};
 
     declare_network_probe(root.command("probe-networks", ""));
     root.command("set-up-networks", "").action = [](Context& context) {

@@ -40,6 +40,7 @@ template <typename Request>
 void add_remove_command(Command& parent, const char* help) {
     Command& remove = parent.command("remove", help);
     auto& request = remove.runs<Request>();
+    remove.object = {parent.name, &request.name};
     remove.options = {{"NAME", &request.name, "Name in the topology", true},
                       {"--confirm", &request.confirm, "Repeat the name to confirm", true}};
     remove.options.push_back({"--delete-data", &request.delete_data,
@@ -77,6 +78,7 @@ void add_node_commands(Command& node) {
 void add_lun_commands(Command& lun) {
     Command& add = lun.command("add", "Add a LUN, configured like the existing ones");
     auto& request = add.runs<operations::AddLunRequest>();
+    add.object = {"lun", &request.lun.name};
     add.options = {
         {"NAME", &request.lun.name, "Name of the LUN", true},
         {"--home", &request.lun.home, "Home site, where the LUN is normally promoted", true},
@@ -124,6 +126,7 @@ void add_export_commands(Command& volume) {
 void add_volume_commands(Command& volume) {
     Command& add = volume.command("add", "Add a disk to a LUN");
     auto& request = add.runs<operations::AddVolumeRequest>();
+    add.object = {"volume", &request.name};
     add.options = {{"NAME", &request.name, "LUN/VOLUME", true},
                    disk_size_option(request.size_mib),
                    {"--disk", &request.disks, disk_option_help},
@@ -216,7 +219,7 @@ void add_vm_set_command(Command& vm) {
 void add_vm_commands(Command& vm) {
     Command& add = vm.command("add", "Create a VM and start it");
     auto& request = add.runs<operations::AddVmRequest>();
-
+    add.object = {"vm", &request.vm.name};
     const std::vector<std::string> given_xml{"--config", "--like"};
     add.options = {
         {"NAME", &request.vm.name, "Name of the new VM", true},

@@ -4,6 +4,7 @@
 #include "cli/frontend/output.hpp"
 
 #include <twinsite/base/file.hpp>
+#include <twinsite/operations/guest_load.hpp>
 #include <twinsite/operations/inspection.hpp>
 #include <twinsite/operations/listings.hpp>
 #include <twinsite/operations/load_history.hpp>
@@ -219,10 +220,17 @@ void add_status_commands(Command& root) {
     add_explain_command(root);
     Command& history = root.command("load-history", "");
     auto& vm = history.values<std::string>();
-    history.options = {{"VM", &vm, "Print the hours of this VM separately"}};
-    history.action = [&vm](Context& context) -> Result<Exit> {
-        fmt::print("{}", TRY(vm.empty() ? operations::local_load_history(context.env)
-                                        : operations::local_load_history(context.env, vm)));
+    bool& minutes = history.values<bool>();
+    bool& now = history.values<bool>();
+    history.options = {{"VM", &vm, "Print the hours of this VM separately"},
+                       {"--minutes", &minutes, "Print its last minutes instead"},
+                       {"--now", &now, "Measure the load of all guests, with their addresses"}};
+    history.action = [&](Context& context) -> Result<Exit> {
+        operations::Environment& env = context.env;
+        fmt::print("{}", TRY(now          ? operations::local_guest_load(env)
+                             : vm.empty() ? operations::local_load_history(env)
+                             : minutes    ? operations::local_load_minutes(env, vm)
+                                          : operations::local_load_history(env, vm)));
         return Exit::fine;
     };
 }

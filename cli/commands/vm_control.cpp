@@ -3,8 +3,8 @@
 
 #include <twinsite/base/local_socket.hpp>
 #include <twinsite/operations/disks/guests.hpp>
+#include <twinsite/operations/several_vms.hpp>
 #include <twinsite/operations/vm_console.hpp>
-#include <twinsite/operations/vm_control.hpp>
 #include <twinsite/process/relay.hpp>
 
 #include <fmt/format.h>
@@ -21,10 +21,33 @@ Option controlled_vm_option(std::string& name) {
     return {.names = "NAME", .target = &name, .help = "The VM", .required = true};
 }
 
+Option several_vms_option(std::vector<std::string>& names) {
+    return {.names = "NAME", .target = &names, .help = "The VMs", .required = true};
+}
+
+/// Declares the names, and returns the request that applies to each.
+template <typename Request>
+Request& runs_for_vms(Command& command) {
+    auto& several = command.runs<operations::SeveralVmsRequest>({.restarts = true});
+    command.options = {several_vms_option(several.names)};
+    return several.each.emplace<Request>();
+}
+
+void declare_vm_tag(Command& command) {
+    auto& request = command.runs<operations::TagVmsRequest>();
+    command.options = {
+        several_vms_option(request.names),
+        {"--add", &request.add, "Add this tag; may be repeated", false, "TAG"},
+        {"--remove", &request.remove, "Remove this tag; may be repeated", false, "TAG"}};
+    command.validate = [&request](Context& /*context*/) {
+        return request.add.empty() && request.remove.empty() ? "--add or --remove is required" : "";
+    };
+}
+
 void declare_vm_stop(Command& command, bool restart) {
-    auto& request = command.runs<operations::StopVmRequest>({.restarts = true});
+    auto& request = runs_for_vms<operations::StopVmRequest>(command);
     request.restart = restart;
-    command.options = {controlled_vm_option(request.name),
+    command.options = {command.options.front(),
                        {"--force", &request.force, "Power off at once; unsaved data are lost"},
                        {.names = "--timeout",
                         .target = &request.timeout_s,
@@ -117,20 +140,20 @@ void declare_guest_console(Command& command,
 
 void add_vm_control_commands(Command& root) {
     Command& vm = root.command("vm", "");
-    Command& start = vm.command("start", "Start a VM");
-    start.options = {
-        controlled_vm_option(start.runs<operations::StartVmRequest>({.restarts = true}).name)};
-    declare_vm_stop(vm.command("stop", "Shut down a VM and keep it stopped"), false);
-    declare_vm_stop(vm.command("restart", "Shut down a VM and start it again"), true);
+    runs_for_vms<operations::StartVmRequest>(vm.command("start", "Start VMs"));
+    declare_vm_stop(vm.command("stop", "Shut down VMs and keep them stopped"), false);
+    declare_vm_stop(vm.command("restart", "Shut down VMs and start them again, one at a time"),
+                    true);
 
-    Command& migrate = vm.command("migrate", "Live-migrate a VM to another host in its site");
-    auto& request = migrate.runs<operations::MigrateVmRequest>({.restarts = true});
-    migrate.options = {controlled_vm_option(request.name),
+    Command& migrate = vm.command("migrate", "Live-migrate VMs to other hosts in their sites");
+    auto& request = runs_for_vms<operations::MigrateVmRequest>(migrate);
+    migrate.options = {migrate.options.front(),
                        {.names = "--to",
                         .target = &request.to,
                         .help = "The destination (default: the host with the most free memory)",
                         .type = "HOST"}};
 
+    declare_vm_tag(vm.command("tag", "Add or remove tags of VMs"));
     declare_guest_console(vm.command("console", "Connect to a VM's serial or graphical console"),
                           attach_guest);
     declare_guest_console(root.command("local-console", ""), attach_local_guest);

@@ -46,6 +46,20 @@ struct Option {
     std::vector<std::string> needs{};
     /// Does not identify the request: an interrupted run may be continued with another value.
     bool incidental = false;
+    /// What the shell offers, if neither CHOICES nor TYPE say it: kinds of names such as "lun
+    /// volume", or "file" or "directory".
+    std::string completes{};
+};
+
+inline Option completing(std::string kinds, Option option) {
+    option.completes = std::move(kinds);
+    return option;
+}
+
+/// What an "add" or "remove" command works on. It gets --if-missing or --if-exists.
+struct NamedObject {
+    std::string kind{}; ///< vm, lun, volume or network
+    const std::string* name = nullptr;
 };
 
 struct OperationStyle {
@@ -69,6 +83,7 @@ struct Command {
     /// For a command that changes something. Adds --yes, --dry-run and --wait.
     std::function<operations::Operation()> operation{};
     OperationStyle style{};
+    NamedObject object{};
     /// With both: whether these options select ACTION, as in "restore --list".
     std::function<bool()> read_only{};
     /// Whether standard output carries data, so that all messages go to standard error.

@@ -2,6 +2,7 @@
 
 #include "cli/frontend/output.hpp"
 
+#include <twinsite/base/error_code.hpp>
 #include <twinsite/base/table.hpp>
 #include <twinsite/deploy/preflight.hpp>
 #include <twinsite/operations/progress.hpp>
@@ -33,11 +34,18 @@ std::string json_text(const Json& json, bool one_line) {
 }
 
 Json error_json(const Error& error) {
-    return {{"kind", std::string(to_string(error.kind))}, {"message", error.message}};
+    return {{"kind", std::string(to_string(error.kind))},
+            {"message", error.message},
+            {"code", std::string(code_of(error))}};
 }
 
 std::string on_node(const std::string& node, const std::string& text) {
     return node.empty() ? text : node + ": " + text;
+}
+
+/// So that the next update replaces the whole line.
+std::string unwrapped(const std::string& text) {
+    return "\x1b[?7l" + text + "\x1b[?7h";
 }
 
 std::string findings_text(std::vector<site::Finding> findings, bool colour) {
@@ -67,11 +75,52 @@ public:
 
     void warning(const std::string& text) override {
         append("warnings", text);
+        remark(remarks_.warnings, text);
         to_stderr(text + "\n", {{"warning", text}});
     }
 
     void activity(const std::string& node, const std::string& what) override {
-        emit(on_node(node, what) + "\n", {{"node", node}, {"activity", what}});
+        if (options.brief) {
+            show_transient(on_node(node, what.substr(0, what.find('\n'))));
+        } else {
+            emit(on_node(node, what) + "\n", {{"node", node}, {"activity", what}});
+        }
+    }
+
+    void effects(const std::vector<operations::PlanEffect>& all,
+                 const std::vector<std::string>& details) override {
+        for (const auto& [text, risk] : all) {
+            append("effects", {{"text", text}, {"risk", risk}});
+            remark(remarks_.effects, text);
+            if (options.brief) {
+                emit((risk ? painted("warning: ", Tone::warning, options.colour) : "") + text +
+                         "\n",
+                     {});
+            }
+        }
+        for (const std::string& line : details) {
+            append("details", line);
+            if (!options.brief) {
+                note(line);
+            }
+        }
+    }
+
+    void begin_plan(bool hold) override {
+        const std::scoped_lock guard(mutex_);
+        remarks_ = {};
+        holding_ = hold;
+        planned_ = false;
+    }
+
+    PlanRemarks end_plan(bool show) override {
+        const std::scoped_lock guard(mutex_);
+        holding_ = false;
+        planned_ = true;
+        for (const auto& [stream, text] : std::exchange(held_, {})) {
+            write_text(stream, show ? text : "");
+        }
+        return std::exchange(remarks_, {});
     }
 
     void step_started(const Step& step) override {
@@ -88,8 +137,7 @@ public:
             return;
         }
         const std::string text = on_node(now.node, to_text(now, *rate));
-        // Without automatic wrapping, so that the next update replaces the whole line.
-        to_stderr(terminal_ ? "\x1b[?7l" + text + "\x1b[?7h" : text + "\n",
+        to_stderr(terminal_ ? unwrapped(text) : text + "\n",
                   {{"node", now.node},
                    {"transfer", now.what},
                    {"done_bytes", now.done_bytes},
@@ -103,7 +151,20 @@ public:
         for (const Json& finding : to_json(all)) {
             append("findings", finding);
         }
-        emit(findings_text(all, options.colour), {});
+        for (const site::Finding& finding : all) {
+            remark(remarks_.warnings, finding.code + " " + finding.where);
+        }
+        std::vector<site::Finding> shown = all;
+        const auto is_minor = [](const site::Finding& each) {
+            return each.severity != site::Severity::error;
+        };
+        // After a change, they are about the whole cluster.
+        const bool folds = options.brief && planned_ && std::ranges::count_if(all, is_minor) > 1;
+        const auto folded = folds ? std::erase_if(shown, is_minor) : 0;
+        emit(findings_text(shown, options.colour), {});
+        if (folds) {
+            emit(fmt::format("\"twinsite status\" shows {} warnings or notices.\n", folded), {});
+        }
     }
 
     void checks(const std::vector<deploy::Check>& all) override {
@@ -112,7 +173,12 @@ public:
         std::vector<Row> rows;
         for (const deploy::Check& check : all) {
             const Cell& verdict = verdicts.at(static_cast<std::size_t>(check.verdict));
-            rows.push_back({{check.node}, verdict, {check.subject}, {check.text}});
+            if (verdict.tone != Tone::good) {
+                remark(remarks_.warnings, check.node + " " + check.subject);
+            }
+            if (verdict.tone != Tone::good || !options.brief) {
+                rows.push_back({{check.node}, verdict, {check.subject}, {check.text}});
+            }
             append("preflight", {{"node", check.node},
                                  {"subject", check.subject},
                                  {"verdict", verdict.text},
@@ -120,6 +186,9 @@ public:
         }
         for (const std::string& line : table_lines(rows, options.colour)) {
             emit(line + "\n", {});
+        }
+        if (rows.size() < all.size()) {
+            emit(fmt::format("{} checks have passed.\n", all.size() - rows.size()), {});
         }
     }
 
@@ -142,7 +211,9 @@ public:
                                     ? painted(" [DESTRUCTIVE]", Tone::bad, options.colour)
                                     : "");
             for (const std::string& detail : step.details) {
-                text += fmt::format("       {}\n", detail);
+                if (!options.brief || step.effect == Effect::destructive) {
+                    text += fmt::format("       {}\n", detail);
+                }
             }
         }
         emit(text, {});
@@ -180,6 +251,31 @@ private:
     operations::ProgressMeter meter_;
     bool terminal_ = colour_wanted(::isatty(STDERR_FILENO) == 1, nullptr, std::getenv("TERM"));
     bool line_open_ = false;
+    PlanRemarks remarks_;
+    bool holding_ = false;
+    bool planned_ = false;
+    std::vector<std::pair<std::FILE*, std::string>> held_;
+
+    void remark(std::vector<std::string>& list, const std::string& text) {
+        const std::scoped_lock guard(mutex_);
+        list.push_back(text);
+    }
+
+    void write(std::FILE* stream, const std::string& text) {
+        if (holding_) {
+            held_.emplace_back(stream, text);
+        } else {
+            write_text(stream, text);
+        }
+    }
+
+    void show_transient(const std::string& text) {
+        const std::scoped_lock guard(mutex_);
+        if (terminal_ && options.progress == "auto" && !holding_) {
+            to_stderr(unwrapped("    " + text), {});
+            line_open_ = true;
+        }
+    }
 
     void append(const char* key, const Json& value) {
         const std::scoped_lock guard(mutex_);
@@ -189,7 +285,7 @@ private:
     void to_stderr(const std::string& text, const Json& event) {
         const std::scoped_lock guard(mutex_);
         if (options.progress != "json") {
-            write_text(stderr, (std::exchange(line_open_, false) ? "\r\x1b[K" : "") + text);
+            write(stderr, (std::exchange(line_open_, false) ? "\r\x1b[K" : "") + text);
         } else if (!event.is_null()) {
             write_text(stderr, json_text(event, true));
         }
@@ -199,7 +295,7 @@ private:
         const std::scoped_lock guard(mutex_);
         to_stderr(options.use_stderr && !options.json ? text : "", event);
         if (!options.use_stderr && !options.json) {
-            write_text(stdout, text);
+            write(stdout, text);
         }
     }
 

@@ -1,5 +1,7 @@
 #include "cli/frontend/parser.hpp"
 
+#include "cli/frontend/aliases.hpp"
+#include "cli/frontend/sizes.hpp"
 #include "cli/help.hpp"
 #include "cli/rehearse.hpp"
 
@@ -33,8 +35,9 @@ std::string typed_name(const Option& option, const Words& words) {
 }
 
 /// Always decimal: CLI11 reads 0100 as octal. Sizes are rounded up to whole MiB.
-std::int64_t option_number(const Option& option, const std::string& name, const std::string& text,
+std::int64_t option_number(const Option& option, const std::string& name, const std::string& typed,
                            std::int64_t largest) {
+    const std::string text = option.size ? whole_size(typed) : typed;
     const auto [low, high] =
         option.range.value_or(option.size ? std::pair<std::int64_t, std::int64_t>(1, 1LL << 40)
                                           : std::pair<std::int64_t, std::int64_t>(0, largest));
@@ -46,7 +49,7 @@ std::int64_t option_number(const Option& option, const std::string& name, const 
             has_unit ? parse_data_size(text.substr(0, unit), text.substr(unit)).value_or(0) : 0;
         if (bytes == 0) {
             throw CLI::ValidationError(
-                name, "expected a positive whole number with a unit, such as 512M or 40G");
+                name, "expected a positive number with a unit, such as 512M or 1.5 GiB");
         }
         digits = std::to_string(((bytes - 1) >> 20) + 1);
     }
@@ -86,8 +89,10 @@ CLI::Option* bind_option(CLI::App& app, const Option& option, const Words& words
                     ->type_name(option.size ? "SIZE" : "INT");
             } else {
                 const bool greedy = option.greedy || !option.names.starts_with('-');
-                return app.add_option(option.names, *value, option.help)
-                    ->allow_extra_args(greedy && std::is_same_v<Value, Words>);
+                CLI::Option* bound = app.add_option(option.names, *value, option.help)
+                                         ->allow_extra_args(greedy && std::is_same_v<Value, Words>);
+                return option.type == "SIZE" || option.type == "DISK" ? bound->transform(whole_size)
+                                                                      : bound;
             }
         },
         option.target);
@@ -99,7 +104,7 @@ void add_operation_options(Command& command, Invocation& all) {
                                            : "Make the changes (default: only show the plan)";
     command.options.insert(
         command.options.end(),
-        {{.names = style.yes_alias.empty() ? "--yes" : "--yes," + style.yes_alias,
+        {{.names = style.yes_alias.empty() ? "--yes,-y" : "--yes,-y," + style.yes_alias,
           .target = &all.options.yes,
           .help = style.yes_help.empty() ? yes_help : style.yes_help,
           .incidental = true},
@@ -107,6 +112,16 @@ void add_operation_options(Command& command, Invocation& all) {
           .target = &all.options.dry_run,
           .help = "Only show the plan, and exit with 0 if it can run",
           .excludes = {"--yes"},
+          .incidental = true},
+         {.names = "--ask",
+          .target = &all.ask,
+          .help = "Show the plan, and ask whether to run it",
+          .excludes = {"--dry-run"},
+          .incidental = true},
+         {.names = "--expect-plan",
+          .target = &all.expected_plan,
+          .help = "Refuse any plan but the one that had this \"plan\" in JSON",
+          .type = "DIGEST",
           .incidental = true},
          {.names = "--wait",
           .target = &all.wait_s,
@@ -118,6 +133,15 @@ void add_operation_options(Command& command, Invocation& all) {
           .help = "Wait up to this many seconds for other twinsite commands (default: 600)",
           .range = {{0, 1 << 20}},
           .incidental = true}});
+    if (command.object.name != nullptr) {
+        const bool adds = command.name == "add";
+        command.options.push_back(
+            {.names = adds ? "--if-missing" : "--if-exists",
+             .target = &all.repeatable,
+             .help = adds ? "Succeed without a change if the name exists, whatever its settings"
+                          : "Succeed without a change if the name does not exist",
+             .incidental = true});
+    }
     if (style.restarts) {
         command.options.push_back(
             {.names = "--allow-restarts",
@@ -165,6 +189,7 @@ void describe_command(CLI::App& app, Command& command, Invocation& all, const Wo
                                  ->required(option.required)
                                  ->delimiter(option.commas ? ',' : '\0');
         bound->default_str(option.show_default ? join(defaults.back(), ",") : "");
+        bound->option_text(option.completes);
         if (!option.type.empty()) {
             bound->type_name(option.type);
         }
@@ -204,6 +229,9 @@ void declare_commands(Invocation& all) {
          .choices = {"text", "json", "html", "prometheus"},
          .show_default = true},
         {.names = "--json", .target = &all.json, .help = "Same as --output json"},
+        {.names = "--verbose",
+         .target = &all.verbose,
+         .help = "At a terminal, also show passed checks, each action and the changes to the CIB"},
         {.names = "--progress",
          .target = &all.progress,
          .help = "Progress on standard error: auto, none, or json for one object per line",
@@ -216,6 +244,40 @@ void declare_commands(Invocation& all) {
           add_disk_commands, add_grant_commands, add_alert_commands, add_journal_commands,
           add_internal_commands}) {
         add(all.root);
+    }
+}
+
+void parse_words(CLI::App& app, Invocation& all) {
+    const Words& words = all.words;
+    const auto innermost = [&app]() -> const CLI::App& {
+        const CLI::App* command = &app;
+        while (!command->get_subcommands().empty()) {
+            command = command->get_subcommands().front();
+        }
+        return *command;
+    };
+    try {
+        app.parse(Words(words.rbegin(), words.rend()));
+    } catch (const CLI::CallForHelp&) {
+        all.help = help_text(innermost());
+    } catch (const CLI::CallForVersion&) {
+        all.help = TWINSITE_VERSION "\n";
+    } catch (const CLI::ParseError& problem) {
+        const std::string noun = noun_misuse(words);
+        const std::string wrong = noun.empty() ? explain_misuse(app, words) : noun;
+        all.error = wrong.empty() ? plain_parser_message(problem.what()) : wrong;
+        // The parser may have stopped before these.
+        all.json =
+            std::ranges::count(words, "--json") + std::ranges::count(words, "--output=json") > 0 ||
+            (join(words, "\n") + "\n").find("--output\njson\n") != std::string::npos;
+    }
+    all.path = command_path(innermost());
+    all.output = all.json ? "json" : all.output;
+    if (all.topology != operations::default_topology_file) {
+        std::error_code ignored;
+        all.request +=
+            " --topology " +
+            quoted_words({std::filesystem::absolute(all.topology, ignored).lexically_normal()});
     }
 }
 
@@ -245,43 +307,23 @@ std::unique_ptr<Invocation> parse_command_line(Words words) {
         words.emplace_back("--help");
     }
     auto all = std::make_unique<Invocation>();
-    CLI::App app{"Site affinity for a two-site Pacemaker cluster", "twinsite"};
+    const bool completes = !words.empty() && words.front() == "complete";
+    words.erase(words.begin(), words.begin() + (completes ? 1 : 0));
+    all->words = words = without_aliases(std::move(words), completes);
+    CLI::App app{"Run VMs on mirrored storage in two sites, with Pacemaker", "twinsite"};
     app.fallthrough()->set_version_flag("--version", TWINSITE_VERSION);
     declare_commands(*all);
     describe_command(app, all->root, *all, words);
     RehearseOptions rehearse; // only validated here
     add_rehearse_options(app.get_subcommand("rehearse"), rehearse);
     app.footer(
-        "Run \"twinsite COMMAND --help\" for options and examples.\nExit status: 0 success, 1 "
+        "Run \"twinsite COMMAND --help\" for options and examples. The verbs may also\nfollow a "
+        "noun: "
+        "cluster, site, node, lun or vm.\nExit status: 0 success, 1 "
         "findings or a refused action, 2 usage error or\nunreadable input, 3 cluster unreachable.");
-    const auto innermost = [&app]() -> const CLI::App& {
-        const CLI::App* command = &app;
-        while (!command->get_subcommands().empty()) {
-            command = command->get_subcommands().front();
-        }
-        return *command;
-    };
-    try {
-        app.parse(Words(words.rbegin(), words.rend()));
-    } catch (const CLI::CallForHelp&) {
-        all->help = help_text(innermost());
-    } catch (const CLI::CallForVersion&) {
-        all->help = TWINSITE_VERSION "\n";
-    } catch (const CLI::ParseError& problem) {
-        const std::string wrong = explain_misuse(app, words);
-        all->error = wrong.empty() ? plain_parser_message(problem.what()) : wrong;
-        // The parser may have stopped before these.
-        all->json =
-            std::ranges::count(words, "--json") + std::ranges::count(words, "--output=json") > 0 ||
-            (join(words, "\n") + "\n").find("--output\njson\n") != std::string::npos;
-    }
-    all->path = command_path(innermost());
-    all->output = all->json ? "json" : all->output;
-    if (all->topology != operations::default_topology_file) {
-        std::error_code ignored;
-        all->request +=
-            " --topology " +
-            quoted_words({std::filesystem::absolute(all->topology, ignored).lexically_normal()});
+    all->help = completes ? join(completions(app, words), "\n") + "\n" : noun_help(words);
+    if (all->help.empty()) {
+        parse_words(app, *all);
     }
     return all;
 }

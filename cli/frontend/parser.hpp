@@ -14,6 +14,11 @@ struct Invocation {
     std::string output = "text";
     std::string progress = "auto";
     bool json = false;
+    bool verbose = false;
+    bool ask = false;
+    bool repeatable = false; ///< --if-missing or --if-exists
+    std::string expected_plan;
+    std::vector<std::string> words; ///< with the aliases resolved
     unsigned wait_s = 0;
     unsigned lock_timeout_s = 600;
     operations::RunOptions options;

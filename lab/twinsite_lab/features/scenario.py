@@ -17,7 +17,8 @@ from ..quick_start.page import Page
 from .lab import Lab, once, require
 
 # Modules of this package with STEPS, a sequence of functions that take a Lab. The last step stops the part's VMs.
-PARTS = ("multipath", "datastore", "images", "tpm", "reservations", "planned_work", "one_fault", "networks", "backups")
+PARTS = ("multipath", "datastore", "images", "tpm", "reservations", "planned_work", "one_fault", "networks", "backups",
+         "automation")
 
 Step = tuple[str, Callable[[Lab], None]]
 

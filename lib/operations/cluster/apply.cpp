@@ -4,8 +4,10 @@
 #include "lib/operations/vms/migration_states.hpp"
 
 #include <twinsite/arbiter/client.hpp>
+#include <twinsite/base/error_code.hpp>
 #include <twinsite/base/text.hpp>
 #include <twinsite/operations/cluster_requests.hpp>
+#include <twinsite/operations/effects.hpp>
 #include <twinsite/operations/grants.hpp>
 #include <twinsite/operations/input_checks.hpp>
 #include <twinsite/operations/live.hpp>
@@ -26,11 +28,12 @@ namespace twinsite::operations {
 namespace {
 
 Error would_interrupt(std::size_t count) {
-    return {ErrorKind::conflict,
-            fmt::format(
-                "{} running resource(s) would be stopped or restarted, or nodes fenced "
-                "(INTERRUPTED in the plan); nothing was changed. Add --allow-restarts to proceed.",
-                count)};
+    return conflict(
+        ErrorCode::restarts_not_allowed,
+        fmt::format(
+            "{} running resource(s) would be stopped or restarted, or nodes fenced "
+            "(INTERRUPTED in the plan); nothing was changed. Add --allow-restarts to proceed.",
+            count));
 }
 
 /// VMs have migrated since PREDICTION was made, so the change may interrupt others now.
@@ -287,7 +290,7 @@ Plan plan_change(Environment& env, Prediction prediction, const ChangeOptions& o
     const auto change = [&env, shared, options]() -> Status {
         TRY(make_cib_change(env, *shared, options));
         if (!shared->changes.empty()) {
-            env.reporter.note("applied");
+            report_effects(env.reporter, {}, {"applied"});
         }
         return {};
     };

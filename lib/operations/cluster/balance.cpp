@@ -4,6 +4,7 @@
 #include <twinsite/config/topology_file.hpp>
 #include <twinsite/operations/cluster_requests.hpp>
 #include <twinsite/operations/edited_topology.hpp>
+#include <twinsite/operations/effects.hpp>
 #include <twinsite/operations/live.hpp>
 #include <twinsite/operations/load_history.hpp>
 #include <twinsite/operations/prediction.hpp>
@@ -143,18 +144,24 @@ void report_advice(Reporter& reporter, const site::Topology& topology,
         reporter.note(hint);
     }
     double imbalance = site::imbalance(topology, advice.load);
-    const auto shown =
-        std::span(advice.plan.moves).first(std::min<std::size_t>(20, advice.plan.moves.size()));
-    for (const site::Balance::Move& move : shown) {
-        reporter.note(
-            fmt::format("Move {}{} to {}: imbalance {:.2f} -> {:.2f}",
+    constexpr std::size_t most_lines = 20;
+    std::vector<PlanEffect> effects;
+    std::vector<std::string> details;
+    for (const site::Balance::Move& move : advice.plan.moves) {
+        const std::string text =
+            fmt::format("Move {}{} to {}",
                         move.luns.empty() ? "" : fmt::format("LUN {} with ", join(move.luns, ", ")),
-                        join(move.vms, ", "), move.to, std::exchange(imbalance, move.imbalance),
-                        move.imbalance));
+                        join(move.vms, ", "), move.to);
+        effects.push_back({text + "."});
+        details.push_back(fmt::format("{}: imbalance {:.2f} -> {:.2f}", text,
+                                      std::exchange(imbalance, move.imbalance), move.imbalance));
     }
-    if (const auto more = advice.plan.moves.size() - shown.size(); more > 0) {
-        reporter.note(fmt::format("{} more moves follow; --output json lists all.", more));
+    if (details.size() > most_lines) {
+        details.resize(most_lines);
+        details.push_back(fmt::format("{} more moves follow; --output json lists all.",
+                                      effects.size() - most_lines));
     }
+    report_effects(reporter, effects, details);
     const Json json = advice_to_json(topology, advice);
     for (const auto& member : json.items()) {
         reporter.result(member.key(), member.value());

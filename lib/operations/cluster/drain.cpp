@@ -5,6 +5,7 @@
 
 #include <twinsite/base/text.hpp>
 #include <twinsite/operations/cluster_requests.hpp>
+#include <twinsite/operations/effects.hpp>
 #include <twinsite/operations/live.hpp>
 #include <twinsite/operations/path_states.hpp>
 #include <twinsite/operations/rolling.hpp>
@@ -95,7 +96,7 @@ Status retry_undrain(Environment& env, site::Xml cib, const std::vector<std::str
         auto change = TRY(site::with_standby(cib, nodes, false));
         const Status done = make_partial_change(env, cib, std::move(change.cib), options);
         if (done) {
-            env.reporter.note("applied");
+            report_effects(env.reporter, {}, {"applied"});
             return {};
         }
         error = done.error();
@@ -187,7 +188,7 @@ Status move_luns_then_enter_standby(Environment& env, const site::Topology& topo
         return error.in("the drain has begun, but standby was not entered (repeat the command or "
                         "run \"twinsite undrain\")");
     }));
-    env.reporter.note("applied");
+    report_effects(env.reporter, {}, {"applied"});
     return moved;
 }
 
@@ -256,14 +257,14 @@ Result<Plan> plan_drain(Environment& env, const site::Topology& topology,
         env.reporter.note(node + " was not put into standby by twinsite, and remains in standby");
     }
     for (const std::string& sentence : single) {
-        env.reporter.note(sentence + ".");
+        report_effects(env.reporter, {{sentence + ".", true}}, {sentence + "."});
     }
     env.reporter.result("left_in_standby", change.left);
     env.reporter.result("single_copies", single);
     const std::string quorum = site::quorum_warning(topology, live.state, nodes);
     env.reporter.result("quorum_warning", quorum);
     if (!quorum.empty()) {
-        env.reporter.note(quorum + ".");
+        report_effects(env.reporter, {{quorum + ".", true}}, {quorum + "."});
     }
     Plan result =
         plan_change(env, TRY(predict_change(env, live.cib, std::move(change.cib))), options);

@@ -1,5 +1,6 @@
 #include "lib/operations/witness/replacement.hpp"
 
+#include <twinsite/base/error_code.hpp>
 #include <twinsite/base/text.hpp>
 #include <twinsite/base/tool_commands.hpp>
 #include <twinsite/mirror/contact.hpp>
@@ -265,8 +266,9 @@ Result<Plan> plan(Environment& env, const GoLiveRequest& request) {
                     .run = [&env, decision] { return wait_for_takeovers(env, decision); }});
     }
     if (!env.options.yes && !env.options.dry_run) {
-        result.refusal = {ErrorKind::conflict,
-                          "nothing was done; verify that they are powered off, then add --yes"};
+        result.refusal =
+            conflict(ErrorCode::confirmation_required,
+                     "nothing was done; verify that they are powered off, then add --yes");
     }
     result.summary = "Done. \"twinsite status\" shows what is still pending. When the failed nodes "
                      "are repaired, start them one at a time.";

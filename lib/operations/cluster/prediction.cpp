@@ -1,6 +1,7 @@
 #include <twinsite/arbiter/client.hpp>
 #include <twinsite/base/file.hpp>
 #include <twinsite/base/text.hpp>
+#include <twinsite/operations/effects.hpp>
 #include <twinsite/operations/json.hpp>
 #include <twinsite/operations/local_checks.hpp>
 #include <twinsite/operations/prediction.hpp>
@@ -175,9 +176,7 @@ std::vector<std::string> to_lines(const Prediction& prediction) {
 }
 
 void report_prediction(Environment& env, const Prediction& prediction) {
-    for (const std::string& line : to_lines(prediction)) {
-        env.reporter.note(line);
-    }
+    report_effects(env.reporter, effects_of(prediction), to_lines(prediction));
     const Json json = to_json(prediction);
     for (const auto& member : json.items()) {
         env.reporter.result(member.key(), member.value());

@@ -1,6 +1,7 @@
 // Split-brain recovery. Each copy is judged separately, and both verdicts must agree.
 #include "lib/operations/cluster/copies.hpp"
 
+#include <twinsite/base/error_code.hpp>
 #include <twinsite/base/text.hpp>
 #include <twinsite/operations/cluster_requests.hpp>
 #include <twinsite/operations/live.hpp>
@@ -25,7 +26,7 @@ Result<std::vector<site::Lun>> luns_to_resolve(const Environment& env,
                                                const site::Topology& topology,
                                                const ResolveRequest& request) {
     if (!request.keep.empty() && std::ranges::count(topology.sites, request.keep) == 0) {
-        return bad_request(no_such("site", request.keep, topology.sites));
+        return bad_request(unknown_object("site", request.keep, topology.sites));
     }
     const auto is_local = [&](const site::Lun& lun) { return lun.has_replica_on(env.node); };
     const bool has_copies = std::ranges::any_of(topology.luns, is_local);
@@ -40,7 +41,7 @@ Result<std::vector<site::Lun>> luns_to_resolve(const Environment& env,
     }
     for (const std::string& name : request.luns) {
         if (std::ranges::count(known, name) == 0) {
-            return bad_request(no_such("LUN", name, known));
+            return bad_request(unknown_object("LUN", name, known));
         }
     }
     if (topology.node(env.node) == nullptr) {

@@ -1,3 +1,4 @@
+#include <twinsite/base/error_code.hpp>
 #include <twinsite/base/text.hpp>
 #include <twinsite/operations/environment.hpp>
 #include <twinsite/operations/names.hpp>
@@ -98,7 +99,7 @@ Result<NamedDisk> find_disk(const site::Topology& topology, const std::string& n
             }
         }
     }
-    return bad_request(no_such("LUN", name, known));
+    return bad_request(unknown_object("LUN", name, known));
 }
 
 } // namespace twinsite::operations

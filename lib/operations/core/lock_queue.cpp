@@ -1,6 +1,7 @@
 // Waiting for locks. Nothing is held between two attempts, so waiting operations cannot deadlock.
 #include "lib/operations/core/records.hpp"
 
+#include <twinsite/base/error_code.hpp>
 #include <twinsite/base/text.hpp>
 #include <twinsite/operations/json.hpp>
 #include <twinsite/operations/locks.hpp>
@@ -64,9 +65,9 @@ Result<HeldLocks> await_locks(Environment& env, const Locks& locks,
         const std::string holders =
             gives_up || !announced ? lock_holders(env, locks, other_nodes) : "";
         if (gives_up) {
-            return fail(ErrorKind::conflict,
-                        held.error().message +
-                            (holders.empty() ? "" : ". The lock is held by " + holders));
+            return fail(conflict(ErrorCode::lock_busy,
+                                 held.error().message +
+                                     (holders.empty() ? "" : ". The lock is held by " + holders)));
         }
         if (!announced) {
             env.reporter.warning(

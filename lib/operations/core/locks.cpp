@@ -1,5 +1,6 @@
 #include "lib/operations/core/records.hpp"
 
+#include <twinsite/base/error_code.hpp>
 #include <twinsite/base/file.hpp>
 #include <twinsite/base/json_input.hpp>
 #include <twinsite/base/text.hpp>
@@ -26,10 +27,11 @@ std::string cluster_lock_file() {
 }
 
 Error lock_conflict(const std::string& node, const std::string& object = {}) {
-    return {ErrorKind::conflict,
-            fmt::format("another twinsite command is {}: wait until it has finished (see \"pgrep "
-                        "-a twinsite\" on {})",
-                        object.empty() ? "changing the cluster" : "working on " + object, node)};
+    return conflict(
+        ErrorCode::lock_busy,
+        fmt::format("another twinsite command is {}: wait until it has finished (see \"pgrep "
+                    "-a twinsite\" on {})",
+                    object.empty() ? "changing the cluster" : "working on " + object, node));
 }
 
 FileDescriptor open_lock_file(const std::filesystem::path& file, int flags) {

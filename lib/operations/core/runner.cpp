@@ -1,6 +1,7 @@
 #include "lib/operations/core/records.hpp"
 #include "lib/operations/core/takeover.hpp"
 
+#include <twinsite/base/error_code.hpp>
 #include <twinsite/config/topology_file.hpp>
 #include <twinsite/deploy/node_files.hpp>
 #include <twinsite/operations/absence.hpp>
@@ -126,7 +127,8 @@ private:
             }
             return env_.options.dry_run
                        ? Status()
-                       : fail(ErrorKind::conflict, "nothing was changed; add --yes to proceed");
+                       : fail(conflict(ErrorCode::confirmation_required,
+                                       "nothing was changed; add --yes to proceed"));
         }
         executing_ = confirmed_;
         env_.checkpoint.persist = [this] { return save_record(); };

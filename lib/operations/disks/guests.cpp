@@ -1,5 +1,6 @@
 #include "lib/operations/guest/commands.hpp"
 
+#include <twinsite/base/error_code.hpp>
 #include <twinsite/base/file.hpp>
 #include <twinsite/base/text.hpp>
 #include <twinsite/base/tool_commands.hpp>
@@ -29,7 +30,7 @@ Result<const site::Vm*> find_vm(const site::Topology& topology, const std::strin
         }
         known.push_back(vm.name);
     }
-    return bad_request(no_such("VM", name, known));
+    return bad_request(unknown_object("VM", name, known));
 }
 
 Result<site::Xml> read_domain(const site::Vm& vm) {

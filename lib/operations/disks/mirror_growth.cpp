@@ -159,6 +159,18 @@ Status check_mirror_growth(Machines& machines, const NamedDisk& disk) {
     return check_resizable(*survey.promoted, *disk.lun, *disk.volume, replicas);
 }
 
+Result<bool> is_mirror_grown(Machines& machines, const NamedDisk& disk) {
+    const auto steps = TRY(deploy::growth_steps(machines.topology(), machines.reports(), *disk.lun,
+                                                *disk.volume, machines.left_out(*disk.lun)));
+    if (steps.size() > 1) {
+        return false;
+    }
+    NodeSessions nodes(machines.env());
+    const GrowthSurvey survey =
+        TRY(survey_mirror_size(nodes, disk, replicas_to_grow(machines, disk)));
+    return survey.old_bytes >= disk.volume->size_mib << 20;
+}
+
 Result<std::int64_t> grow_mirror(Machines& machines, const site::Topology& topology,
                                  const NamedDisk& disk) {
     Environment& env = machines.env();

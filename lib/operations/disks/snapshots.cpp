@@ -1,5 +1,6 @@
 #include "lib/operations/disks/storage.hpp"
 
+#include <twinsite/base/error_code.hpp>
 #include <twinsite/base/table.hpp>
 #include <twinsite/base/text.hpp>
 #include <twinsite/operations/json.hpp>
@@ -41,7 +42,7 @@ Result<Snapshots> find_snapshot(Storage& storage, const std::string& key, const 
     });
     if (all.empty()) {
         TRY(storage.all_answered());
-        return bad_request(no_such("snapshot", name, others));
+        return bad_request(unknown_object("snapshot", name, others));
     }
     return all;
 }

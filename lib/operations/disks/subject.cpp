@@ -1,5 +1,6 @@
 #include "lib/operations/guest/commands.hpp"
 
+#include <twinsite/base/error_code.hpp>
 #include <twinsite/base/text.hpp>
 #include <twinsite/operations/disks/guests.hpp>
 #include <twinsite/operations/disks/subject.hpp>
@@ -39,7 +40,7 @@ Result<Disks> disks_of_vm(const site::Topology& topology, const std::string& nam
 Result<Disks> disks_of_lun(const site::Topology& topology, const std::string& name) {
     const auto lun = std::ranges::find(topology.luns, name, &site::Lun::name);
     if (lun == topology.luns.end()) {
-        return bad_request(no_such("LUN", name, {}));
+        return bad_request(unknown_object("LUN", name, {}));
     }
     Disks disks;
     for (const site::Volume& volume : lun->volumes) {
@@ -57,7 +58,7 @@ Result<Disks> disks_of_volume(const site::Topology& topology, const std::string&
     const std::string place = join(split(name, "+"), "/");
     Disks disks = TRY(disks_of_lun(topology, place.substr(0, place.find('/'))));
     std::erase_if(disks, [&](const site::DomainDisk& disk) { return disk.place != place; });
-    return disks.empty() ? bad_request(no_such("volume", place, {})) : Result<Disks>(disks);
+    return disks.empty() ? bad_request(unknown_object("volume", place, {})) : Result<Disks>(disks);
 }
 
 /// A disk that is not recognized, one of multipath for example, may be anywhere on the VM's LUNs.
@@ -227,9 +228,9 @@ Result<std::string> subject_key(const site::Topology& topology, const std::strin
     if (meanings == 1) {
         return (is_vm ? "vm:" : "lun:") + word;
     }
-    return bad_request(meanings == 0
-                           ? no_such("VM or LUN", word, known)
-                           : fmt::format("{0} is a VM and a LUN: write vm:{0} or lun:{0}", word));
+    return meanings == 0
+               ? bad_request(unknown_object("VM or LUN", word, known))
+               : bad_request(fmt::format("{0} is a VM and a LUN: write vm:{0} or lun:{0}", word));
 }
 
 Result<Subject> find_subject(const site::Topology& topology, const std::string& word) {

@@ -2,6 +2,7 @@
 #include "lib/operations/exports/client_settings.hpp"
 #include "lib/operations/provision/stages.hpp"
 
+#include <twinsite/base/error_code.hpp>
 #include <twinsite/base/file.hpp>
 #include <twinsite/base/scsi_identity.hpp>
 #include <twinsite/base/text.hpp>
@@ -205,10 +206,10 @@ Result<Plan> plan_export_change(Environment& env, const site::Topology& before, 
     }
     result.add(apply_step(env, after.topology, env.options.allow_restarts));
     if (!prediction.interruptions.empty() && !env.options.allow_restarts) {
-        result.refusal = {ErrorKind::conflict,
-                          fmt::format("the change would interrupt a resource ({}); add "
-                                      "--allow-restarts to proceed",
-                                      site::to_text(prediction.interruptions.front()))};
+        result.refusal = conflict(ErrorCode::restarts_not_allowed,
+                                  fmt::format("the change would interrupt a resource ({}); add "
+                                              "--allow-restarts to proceed",
+                                              site::to_text(prediction.interruptions.front())));
     }
     return result;
 }

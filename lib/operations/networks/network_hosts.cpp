@@ -1,5 +1,6 @@
 #include "lib/operations/networks/network_hosts.hpp"
 
+#include <twinsite/base/error_code.hpp>
 #include <twinsite/base/text.hpp>
 #include <twinsite/deploy/guest_networks.hpp>
 #include <twinsite/domain/source.hpp>
@@ -135,7 +136,7 @@ Result<std::string> bridge_of_network(const site::Topology& topology, const std:
     std::vector<std::string> names(topology.networks.size());
     std::ranges::transform(topology.networks, names.begin(), &site::Network::name);
     if (topology.network(name) == nullptr) {
-        return bad_request(no_such("network", name, names));
+        return bad_request(unknown_object("network", name, names));
     }
     return bridge_called(topology, name);
 }

@@ -13,6 +13,7 @@
 #include <twinsite/operations/disks/new_disks.hpp>
 #include <twinsite/operations/disks/running_copies.hpp>
 #include <twinsite/operations/domains.hpp>
+#include <twinsite/operations/effects.hpp>
 #include <twinsite/operations/input_checks.hpp>
 #include <twinsite/operations/inspection.hpp>
 #include <twinsite/operations/live.hpp>
@@ -371,7 +372,14 @@ Status verify_service(Environment& env, const site::Topology& topology) {
     for (const auto& member : document.items()) {
         env.reporter.result(member.key(), member.value());
     }
-    env.reporter.note(std::string(trim(site::to_text(status.map))));
+    const auto served = std::ranges::count_if(
+        status.map.luns, [](const site::LunEntry& lun) { return !lun.served_on.empty(); });
+    const auto running = std::ranges::count_if(
+        status.map.vms, [](const site::VmEntry& vm) { return !vm.node.empty(); });
+    report_effects(env.reporter,
+                   {{fmt::format("{} of {} LUNs are served, and {} of {} VMs are running.", served,
+                                 status.map.luns.size(), running, status.map.vms.size())}},
+                   {std::string(trim(site::to_text(status.map)))});
     env.reporter.findings(status.findings);
     env.findings_remain |= !is_in_service(status);
     return {};

@@ -95,6 +95,13 @@ Status check_growth_possible(Environment& env, const site::Topology& topology,
     return check_mirror_growth(machines, disk);
 }
 
+/// False if that is unknown.
+bool has_its_size(Environment& env, const site::Topology& topology, const NamedDisk& disk) {
+    Machines machines(env, topology);
+    machines.look(Machines::Scope::storage);
+    return machines.all_reachable() && is_mirror_grown(machines, disk).value_or(false);
+}
+
 Status grow_disk(Environment& env, const site::Topology& topology, const std::string& name) {
     const NamedDisk disk = TRY(find_disk(topology, name));
     Machines machines(env, topology);
@@ -187,6 +194,10 @@ Result<Plan> plan_volume_growth(Environment& env, const site::Topology& topology
     if (request.size_mib < old.volume->size_mib) {
         return fail(ErrorKind::conflict, fmt::format("{} has {} MiB, and cannot be shrunk",
                                                      request.name, old.volume->size_mib));
+    }
+    if (request.size_mib == old.volume->size_mib && !env.checkpoint.resumed &&
+        has_its_size(env, topology, old)) {
+        return Plan{{}, fmt::format("{} already has {} MiB.", request.name, request.size_mib)};
     }
     TRY(check_growth_commitment(env, topology, *old.volume, request.size_mib));
     warn_of_single_slice(env, topology, old);

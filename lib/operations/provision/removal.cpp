@@ -3,6 +3,7 @@
 #include "lib/operations/provision/vm_belongings.hpp"
 #include "lib/operations/storage/driver.hpp"
 
+#include <twinsite/base/error_code.hpp>
 #include <twinsite/base/text.hpp>
 #include <twinsite/operations/disks/guests.hpp>
 #include <twinsite/operations/disks/running_copies.hpp>
@@ -202,7 +203,8 @@ Result<Plan> plan(Environment& env, const RemoveVmRequest& request) {
     }
     const auto vm = find_vm(topology, request.name);
     if (!vm) {
-        return fail(ErrorKind::not_found, vm.error().message);
+        return fail(
+            with_code(ErrorCode::no_such_object, {ErrorKind::not_found, vm.error().message}));
     }
     const Edit edit = keeping_hosts(env, removing_vm(topology, request.name));
     if (!request.delete_data) {

@@ -6,6 +6,7 @@
 #include <twinsite/operations/inspection.hpp>
 #include <twinsite/operations/listings.hpp>
 #include <twinsite/operations/path_states.hpp>
+#include <twinsite/operations/several_vms.hpp>
 #include <twinsite/site/present.hpp>
 
 #include <fmt/format.h>
@@ -175,6 +176,7 @@ private:
         add_listed_members(document_["nodes"], map, map.nodes);
         add_listed_members(document_["luns"], map, map.luns);
         add_listed_members(document_["vms"], map, map.vms);
+        add_tags(document_["vms"], TRY(env_.cluster.read()));
         resync_requests_ = resync_queries(env_, map);
         next_refresh_ = env_.deadline(feed_refresh_interval);
         return {};

@@ -4,6 +4,7 @@
 #include <twinsite/deploy/lvm.hpp>
 #include <twinsite/operations/absence.hpp>
 #include <twinsite/operations/listings.hpp>
+#include <twinsite/operations/several_vms.hpp>
 #include <twinsite/site/domain.hpp>
 #include <twinsite/site/paths.hpp>
 #include <twinsite/site/storage.hpp>
@@ -63,11 +64,15 @@ std::string listed_lun_state(const site::SiteMap& map, const site::LunEntry& lun
 template <typename Entries>
 Result<Json> map_listing(Environment& env, const site::Topology& topology, const char* key,
                          Entries site::SiteMap::*entries) {
-    const auto state = TRY(quick_state(env));
+    const site::Xml cib = TRY(env.cluster.read());
+    const auto state = TRY(quick_state(env, cib));
     const site::SiteMap map = quick_map(env, topology, state);
     Json document{{key, Json::array()}};
     for (const auto& entry : map.*entries) {
         document[key].push_back(listed_json(map, entry));
+    }
+    if (document.contains("vms")) {
+        add_tags(document["vms"], cib);
     }
     return document;
 }

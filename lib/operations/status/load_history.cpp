@@ -1,13 +1,11 @@
-#include "lib/operations/guest/commands.hpp"
-
 #include <twinsite/base/file.hpp>
 #include <twinsite/base/format_version.hpp>
 #include <twinsite/base/text.hpp>
 #include <twinsite/operations/absence.hpp>
 #include <twinsite/operations/disks/guests.hpp>
+#include <twinsite/operations/guest_load.hpp>
 #include <twinsite/operations/listings.hpp>
 #include <twinsite/operations/load_history.hpp>
-#include <twinsite/site/xen_load.hpp>
 
 #include <fmt/format.h>
 
@@ -20,22 +18,28 @@ namespace {
 
 using std::chrono::seconds;
 
-constexpr const char* ring_directory = "/var/lib/twinsite/load";
 constexpr const char* last_reading_file = "/run/twinsite-load";
-constexpr std::int64_t ring_hours = std::int64_t{7} * 24;
 constexpr std::size_t largest_load_file = 64 * default_file_limit;
 
-std::int64_t this_hour(const Environment& env) {
-    return env.unix_time_ms() / 3'600'000;
-}
+/// One file for each of the last periods.
+struct Ring {
+    const char* directory;
+    const char* unit;
+    std::int64_t period_s;
+    std::int64_t periods;
 
-std::string hour_file(const Environment& env, std::int64_t hour) {
-    return fmt::format("{}/{:03}", env.path(ring_directory).string(), hour % ring_hours);
-}
-
-std::string heading_of(std::int64_t hour) {
-    return fmt::format("hour {}\n", hour);
-}
+    [[nodiscard]] std::int64_t current(const Environment& env) const {
+        return env.unix_time_ms() / 1000 / period_s;
+    }
+    [[nodiscard]] std::string file(const Environment& env, std::int64_t period) const {
+        return fmt::format("{}/{:03}", env.path(directory).string(), period % periods);
+    }
+    [[nodiscard]] std::string heading(std::int64_t period) const {
+        return fmt::format("{} {}\n", unit, period);
+    }
+};
+constexpr Ring hour_ring{"/var/lib/twinsite/load", "hour", 3600, std::int64_t{7} * 24};
+constexpr Ring minute_ring{"/run/twinsite-load.minutes", "minute", 60, 60};
 
 /// The text of FILE after its version line; empty if it is missing or damaged.
 /// Error: a newer release wrote it, so it must not be replaced.
@@ -48,43 +52,19 @@ Result<std::string> read_load_file(const std::string& file) {
     return std::string(body.value_or(""));
 }
 
-/// Empty when its place has another week's, or what a wrong clock has put there.
-Result<site::History> load_of_hour(const Environment& env, std::int64_t hour) {
-    const std::string text = TRY(read_load_file(hour_file(env, hour)));
-    return text.starts_with(heading_of(hour)) ? site::parse_history(text) : site::History();
+/// Empty when its place has an earlier period's, or what a wrong clock has put there.
+Result<site::History> load_in(const Environment& env, const Ring& ring, std::int64_t period) {
+    const std::string text = TRY(read_load_file(ring.file(env, period)));
+    return text.starts_with(ring.heading(period)) ? site::parse_history(text) : site::History();
 }
 
-Result<std::string> query_local_virsh(Environment& env, std::vector<std::string> words,
-                                      const Deadline& deadline) {
-
-    return env.commands.run_ok({std::move(words), {}, {{"LC_ALL", "C"}}}, deadline);
-}
-
-Result<site::Reading> read_guest_counters(Environment& env, const site::Topology& topology) {
-    const Deadline deadline = Deadline::after(env.clock, seconds(20));
-    if (topology.xen()) {
-        return env.commands.run_ok({site::xentop_command(), {}, {}}, deadline)
-            .map(site::read_xentop);
-    }
-    return query_local_virsh(env, DomainCommands::all_counters(), deadline)
-        .map(site::read_domstats);
-}
-
-/// Lines with them, from the host's ARP table and the guest's agent. (libvirt 9.0 cannot read that
-/// table from newer kernels: "wrong nlmsg len".)
-std::string guest_addresses(Environment& env, const std::string& domain, const Deadline& deadline) {
-    const std::string cards =
-        query_local_virsh(env, DomainCommands(domain).interfaces(), deadline).value_or("");
-    const std::string neighbours = read_file("/proc/net/arp").value_or("");
-    std::string found;
-    for (const std::string_view line : lines(neighbours)) {
-        const auto fields = split(line); // address, type, flags, MAC
-        if (fields.size() > 3 && cards.find(fields[3]) != std::string::npos) {
-            found += fields[0] + "\n";
-        }
-    }
-    return found +
-           query_local_virsh(env, DomainCommands(domain).agent_addresses(), deadline).value_or("");
+Status record_load(const Environment& env, const Ring& ring, const site::History& load) {
+    const std::int64_t period = ring.current(env);
+    site::History history = TRY(load_in(env, ring, period));
+    site::add(history, load);
+    TRY(make_state_folder(env.path(ring.directory)));
+    return replace_file(ring.file(env, period), ring.heading(period) + site::to_text(history),
+                        0600);
 }
 
 /// Only where the kernel counts the bytes of connections.
@@ -124,71 +104,37 @@ void read_writes(const Environment& env, site::Reading& reading, const site::Top
     }
 }
 
-} // namespace
-
-Status sample_load(Environment& env, const site::Topology& topology) {
-    const site::Node* node = topology.node(env.node);
-    if (node == nullptr) {
-        return fail(ErrorKind::conflict, env.node + " is not a node of the topology");
-    }
-    TRY(make_state_folder(env.path(ring_directory)));
-    const std::string last_reading = env.path(last_reading_file);
-    const auto lock = TRY(try_lock_file(fmt::format("{}.lock", last_reading)));
-    const Clock& clock = env.clock;
-    site::Reading now = node->compute ? TRY(read_guest_counters(env, topology)) : site::Reading();
-    const double uptime = std::chrono::duration<double>(clock.now().time_since_epoch()).count();
-    read_writes(env, now, topology);
-    read_traffic(env, now);
-    const site::Metric time{"uptime", node->name};
-    now[time].total = uptime;
-
-    const std::int64_t hour = this_hour(env);
-    site::History history = TRY(load_of_hour(env, hour));
-    const site::Reading before = site::parse_history(TRY(read_load_file(last_reading)));
-    TRY(replace_file(last_reading, site::to_text(now), 0600));
-    if (!before.contains(time)) {
-        return {};
-    }
-    site::add(history, site::between(before, now, uptime - before.at(time).total));
-    return replace_file(hour_file(env, hour), heading_of(hour) + site::to_text(history), 0600);
-}
-
-Result<std::string> local_load_history(const Environment& env) {
-    site::History week;
-    const std::int64_t now = this_hour(env);
-    for (std::int64_t age = 0; age < ring_hours; ++age) {
-        site::add(week, TRY(or_bad_request(load_of_hour(env, now - age))));
-    }
-    return site::to_text(week);
-}
-
-Result<std::string> local_load_history(Environment& env, const std::string& vm) {
+Result<std::string> local_periods(Environment& env, const Ring& ring, const std::string& vm) {
     const auto topology = TRY(load_topology(env));
     const site::Vm* found = TRY(find_vm(topology, vm));
     const site::Xml domain = TRY(read_domain(*found));
-    site::History hours;
-    const std::int64_t now = this_hour(env);
-    for (std::int64_t hour = now - ring_hours + 1; hour <= now; ++hour) {
-        const site::History all = TRY(or_bad_request(load_of_hour(env, hour)));
+    site::History periods;
+    const std::int64_t now = ring.current(env);
+    for (std::int64_t period = now - ring.periods + 1; period <= now; ++period) {
+        const site::History all = TRY(or_bad_request(load_in(env, ring, period)));
         for (const auto& [metric, series] : all) {
             if (metric.name == domain.child("name")->text && metric.detail.empty()) {
-                hours[{metric.kind, vm, std::to_string(hour)}] = series;
+                periods[{metric.kind, vm, std::to_string(period)}] = series;
             }
         }
     }
-    return site::to_text(hours);
+    return site::to_text(periods);
 }
 
-Result<Json> vm_load_history(Environment& env, const std::string& name) {
+Result<Json> collect_periods(Environment& env, const Ring& ring, const std::string& name) {
     const auto topology = TRY(load_topology(env));
     const site::Vm& vm = *TRY(find_vm(topology, name));
     std::map<std::string, deploy::Errand> requests;
     for (const site::Node& node : topology.nodes) {
         if (node.compute) {
             requests[node.name].run = {.argv = {"twinsite", "load-history", vm.name}, .input = {}};
+            if (&ring == &minute_ring) {
+                requests[node.name].run->argv.emplace_back("--minutes");
+            }
         }
     }
-    Json document{{"vm", name}, {"hours", Json::array()}, {"unreachable", Json::array()}};
+    const std::string key = fmt::format("{}s", ring.unit);
+    Json document{{"vm", name}, {key, Json::array()}, {"unreachable", Json::array()}};
     site::History all;
     for (const auto& [node, answer] : ask_each_briefly(env, requests, seconds(60))) {
         if (answer && answer->output.ok()) {
@@ -203,16 +149,83 @@ Result<Json> vm_load_history(Environment& env, const std::string& name) {
             const auto found = all.find({kind, name, each.first.detail});
             return found == all.end() ? Json() : Json(found->second.mean());
         };
-        if (const auto hour = parse_integer(each.first.detail, 0, INT32_MAX);
-            hour && each.first.kind == "cpu") {
-            document["hours"].push_back({{"time", *hour * 3600},
-                                         {"cpus", mean("cpu")},
-                                         {"memory_mib", mean("memory")},
-                                         {"disk_mib_s", mean("disk")},
-                                         {"network_mib_s", mean("network")}});
+        const auto period = parse_integer(each.first.detail, 0, INT32_MAX);
+        if (!period || each.first.kind != "cpu") {
+            continue;
+        }
+        Json& sample = document[key].emplace_back(Json{{"time", *period * ring.period_s},
+                                                       {"cpus", mean("cpu")},
+                                                       {"memory_mib", mean("memory")},
+                                                       {"disk_mib_s", mean("disk")},
+                                                       {"network_mib_s", mean("network")}});
+        if (&ring == &minute_ring) {
+            const Json iops = mean(disk_requests);
+            const Json waited = mean(disk_wait_ms);
+            sample["disk_iops"] = iops;
+            sample["disk_latency_ms"] = iops.is_number() && iops > 0 && waited.is_number()
+                                            ? Json(waited.get<double>() / iops.get<double>())
+                                            : Json();
         }
     }
     return document;
+}
+
+} // namespace
+
+Status sample_load(Environment& env, const site::Topology& topology) {
+    const site::Node* node = topology.node(env.node);
+    if (node == nullptr) {
+        return fail(ErrorKind::conflict, env.node + " is not a node of the topology");
+    }
+    TRY(make_state_folder(env.path(hour_ring.directory)));
+    const std::string last_reading = env.path(last_reading_file);
+    const auto lock = TRY(try_lock_file(fmt::format("{}.lock", last_reading)));
+    const Clock& clock = env.clock;
+    site::Reading now = node->compute ? TRY(read_guest_counters(env, topology)) : site::Reading();
+    const double uptime = std::chrono::duration<double>(clock.now().time_since_epoch()).count();
+    read_writes(env, now, topology);
+    read_traffic(env, now);
+    const site::Metric time{"uptime", node->name};
+    now[time].total = uptime;
+
+    const site::Reading before = site::parse_history(TRY(read_load_file(last_reading)));
+    TRY(replace_file(last_reading, site::to_text(now), 0600));
+    if (!before.contains(time)) {
+        return {};
+    }
+    site::History load = site::between(before, now, uptime - before.at(time).total);
+    site::History of_guests = load;
+    std::erase_if(of_guests, [](const auto& each) { return !each.first.detail.empty(); });
+    std::erase_if(load, [](const auto& each) {
+        return each.first.kind == disk_requests || each.first.kind == disk_wait_ms;
+    });
+    TRY(record_load(env, hour_ring, load));
+    return record_load(env, minute_ring, of_guests);
+}
+
+Result<std::string> local_load_history(const Environment& env) {
+    site::History week;
+    const std::int64_t now = hour_ring.current(env);
+    for (std::int64_t age = 0; age < hour_ring.periods; ++age) {
+        site::add(week, TRY(or_bad_request(load_in(env, hour_ring, now - age))));
+    }
+    return site::to_text(week);
+}
+
+Result<std::string> local_load_history(Environment& env, const std::string& vm) {
+    return local_periods(env, hour_ring, vm);
+}
+
+Result<std::string> local_load_minutes(Environment& env, const std::string& vm) {
+    return local_periods(env, minute_ring, vm);
+}
+
+Result<Json> vm_load_history(Environment& env, const std::string& name) {
+    return collect_periods(env, hour_ring, name);
+}
+
+Result<Json> vm_load_minutes(Environment& env, const std::string& name) {
+    return collect_periods(env, minute_ring, name);
 }
 
 Result<site::Load> collect_load(Environment& env, const site::Topology& topology) {

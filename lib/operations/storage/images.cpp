@@ -171,9 +171,13 @@ Result<Plan> plan_new_image(Environment& env, const NamedDisk& image, std::int64
 
 Result<Plan> plan_image_growth(Environment& env, const site::Topology& topology,
                                const NamedDisk& image, std::int64_t bytes) {
-    if (const std::int64_t old = TRY(image_capacity(env, image)); bytes < old) {
+    const std::int64_t old = TRY(image_capacity(env, image));
+    if (bytes < old) {
         return fail(ErrorKind::conflict,
                     fmt::format("{} has {}, and cannot be shrunk", name_of(image), in_mib(old)));
+    }
+    if (bytes == old) {
+        return Plan{{}, fmt::format("{} already has {}.", name_of(image), in_mib(old))};
     }
     std::string node = env.node;
     Session::Words argv{"qemu-img",           "resize", "-f", "qcow2", path_of_image(image),

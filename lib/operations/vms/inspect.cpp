@@ -5,8 +5,10 @@
 
 #include <twinsite/base/text.hpp>
 #include <twinsite/operations/disks/guests.hpp>
+#include <twinsite/operations/guest_load.hpp>
 #include <twinsite/operations/inspection.hpp>
 #include <twinsite/operations/listings.hpp>
+#include <twinsite/operations/several_vms.hpp>
 #include <twinsite/operations/vm_console.hpp>
 #include <twinsite/site/hardware.hpp>
 #include <twinsite/site/ids.hpp>
@@ -85,6 +87,15 @@ Status add_vm_hardware(Environment& env, const site::Topology& topology, const s
     return {};
 }
 
+/// Null if the guest's agent does not respond.
+Json reported_addresses(Environment& env, const std::string& host, const site::Xml& domain) {
+    const auto text = env.remote.run_ok(
+        host, {DomainCommands(domain).agent_addresses(), {}, std::chrono::seconds(3)});
+    site::Reading reading;
+    site::read_addresses(reading, "", text.value_or(""));
+    return text ? Json(addresses_in(reading, "")) : Json();
+}
+
 Json vm_failures_json(const site::ResourceState* resource) {
     Json failures = Json::array();
     if (resource != nullptr) {
@@ -122,6 +133,10 @@ Result<Json> vm_details(Environment& env, const std::string& name) {
     details["migration_targets"] = migration_targets(topology, snapshot.state, map, entry);
     details["failures"] = vm_failures_json(snapshot.state.resource(site::vm_id(name)));
     add_backup_times(details, entry);
+    Json tagged = Json::array({{{"name", name}}});
+    add_tags(tagged, snapshot.cib);
+    details["tags"] = tagged[0]["tags"];
+    details["addresses"] = nullptr;
     for (const char* key : {"consoles", "hardware", "cdroms", "pending"}) {
         details[key] = Json::array();
     }
@@ -130,6 +145,8 @@ Result<Json> vm_details(Environment& env, const std::string& name) {
         [&](const site::Xml& xml) { return add_vm_hardware(env, topology, entry, xml, details); });
     if (!compared) {
         details["hardware_error"] = compared.error().message;
+    } else if (details["state"] == "running" && env.cluster.acts()) {
+        details["addresses"] = reported_addresses(env, entry.node, *domain);
     }
     return details;
 }

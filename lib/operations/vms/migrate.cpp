@@ -2,6 +2,7 @@
 #include "lib/operations/vms/lease.hpp"
 #include "lib/operations/vms/migration.hpp"
 
+#include <twinsite/base/error_code.hpp>
 #include <twinsite/base/readiness.hpp>
 #include <twinsite/base/text.hpp>
 #include <twinsite/operations/disks/guests.hpp>
@@ -74,7 +75,7 @@ Result<std::vector<std::string>> candidate_hosts(const ControlledVm& subject,
         }
     }
     if (causes.empty() && !wanted.empty()) {
-        return bad_request(no_such("host", wanted, names));
+        return bad_request(unknown_object("host", wanted, names));
     }
     return fail(ErrorKind::conflict,
                 fmt::format("cannot migrate {}: {}", subject.vm.name,

@@ -2,6 +2,7 @@
 
 #include "lib/operations/vms/lease.hpp"
 
+#include <twinsite/base/error_code.hpp>
 #include <twinsite/base/text.hpp>
 #include <twinsite/operations/disks/guests.hpp>
 #include <twinsite/site/change.hpp>
@@ -136,7 +137,8 @@ Result<ControlledVm> read_controlled_vm(Environment& env, const std::string& nam
         return fail(vm_not_configured(site::vm_id(name)));
     }
     if (!state.quorate) {
-        return fail(ErrorKind::conflict, "this partition has no quorum: see \"twinsite status\"");
+        return fail(conflict(ErrorCode::no_quorum,
+                             "this partition has no quorum: see \"twinsite status\""));
     }
     if (const auto why = asks_arbiter(env, topology)
                              ? site::change_may_be_lost(env.cluster.arbiter(), state)
@@ -241,11 +243,12 @@ Status check_side_effects(Environment& env, const ControlledVm& subject, const s
     if (interrupted.empty() || env.options.allow_restarts) {
         return {};
     }
-    return fail(ErrorKind::conflict,
-                fmt::format("Pacemaker would interrupt another resource ({}), for lack of memory "
-                            "or because of a constraint; nothing was changed. Add "
-                            "--allow-restarts to proceed.",
-                            site::to_text(interrupted.front())));
+    return fail(
+        conflict(ErrorCode::restarts_not_allowed,
+                 fmt::format("Pacemaker would interrupt another resource ({}), for lack of memory "
+                             "or because of a constraint; nothing was changed. Add "
+                             "--allow-restarts to proceed.",
+                             site::to_text(interrupted.front()))));
 }
 
 Result<Live> wait_for_vms(Environment& env, const std::vector<std::string>& resources,

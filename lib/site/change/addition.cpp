@@ -1,5 +1,6 @@
 #include "lib/site/storage/driver.hpp"
 
+#include <twinsite/base/error_code.hpp>
 #include <twinsite/base/text.hpp>
 #include <twinsite/site/addition.hpp>
 #include <twinsite/site/domain.hpp>
@@ -218,7 +219,7 @@ Result<Lun> new_lun(const Topology& topology, const LunWish& wish) {
     }
     if (std::find(topology.sites.begin(), topology.sites.end(), wish.home) ==
         topology.sites.end()) {
-        return fail(wrong(no_such("site", wish.home, topology.sites)));
+        return fail(unknown_object("site", wish.home, topology.sites));
     }
     const Lun* model = model_for(topology, wish.home, [](const Lun&) { return true; });
     if (model == nullptr) {
@@ -266,7 +267,7 @@ Result<Lun> with_volume(const Topology& topology, const VolumeWish& wish) {
     const auto found = std::find_if(topology.luns.begin(), topology.luns.end(),
                                     [&](const Lun& each) { return each.name == wish.lun; });
     if (found == topology.luns.end()) {
-        return fail(wrong(no_such("LUN", wish.lun, names_of(topology.luns))));
+        return fail(unknown_object("LUN", wish.lun, names_of(topology.luns)));
     }
     Lun lun = *found;
     const auto same = std::find_if(lun.volumes.begin(), lun.volumes.end(),
@@ -303,7 +304,7 @@ Result<Vm> new_vm(const Topology& topology, const VmWish& wish, const Xml& domai
     const auto lun = std::find_if(topology.luns.begin(), topology.luns.end(),
                                   [&](const Lun& each) { return each.name == name; });
     if (lun == topology.luns.end()) {
-        return fail(wrong(no_such("LUN", name, names_of(topology.luns))));
+        return fail(unknown_object("LUN", name, names_of(topology.luns)));
     }
     Vm vm;
     vm.name = wish.name;

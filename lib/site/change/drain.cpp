@@ -3,6 +3,7 @@
 #include "lib/site/model/scores.hpp"
 
 #include <twinsite/base/copy_scores.hpp>
+#include <twinsite/base/error_code.hpp>
 #include <twinsite/base/text.hpp>
 #include <twinsite/site/drain.hpp>
 #include <twinsite/site/ids.hpp>
@@ -27,8 +28,7 @@ Result<std::vector<std::string>> drain_targets(const Topology& topology, const s
         }
     }
     if (nodes.empty()) {
-        return fail(ErrorKind::invalid_config,
-                    no_such(kind, name, kind == "site" ? topology.sites : known));
+        return fail(unknown_object(kind, name, kind == "site" ? topology.sites : known));
     }
     return nodes;
 }

@@ -1,5 +1,6 @@
 #include "lib/site/change/load_model.hpp"
 
+#include <twinsite/base/error_code.hpp>
 #include <twinsite/base/text.hpp>
 #include <twinsite/site/move.hpp>
 
@@ -33,7 +34,7 @@ Status check_site(const Topology& topology, const std::string& site) {
     if (std::find(topology.sites.begin(), topology.sites.end(), site) != topology.sites.end()) {
         return {};
     }
-    return fail(ErrorKind::invalid_config, no_such("site", site, topology.sites));
+    return fail(unknown_object("site", site, topology.sites));
 }
 
 /// LUNS with their VMs, the other LUNs of those, and the other VMs of their groups.
@@ -66,7 +67,7 @@ Result<HomeChange> move_vm(const Topology& topology, const std::string& vm, cons
     TRY(check_site(topology, to));
     const Vm* found = find_named(topology.vms, vm);
     if (found == nullptr) {
-        return fail(ErrorKind::invalid_config, no_such("VM", vm, names_of(topology.vms)));
+        return fail(unknown_object("VM", vm, names_of(topology.vms)));
     }
     if (with_lun && !found->luns.empty()) {
         return closure(topology, {found->luns.begin(), found->luns.end()}, to);
@@ -88,7 +89,7 @@ Result<HomeChange> move_lun(const Topology& topology, const std::string& lun,
                             const std::string& to) {
     TRY(check_site(topology, to));
     if (find_named(topology.luns, lun) == nullptr) {
-        return fail(ErrorKind::invalid_config, no_such("LUN", lun, names_of(topology.luns)));
+        return fail(unknown_object("LUN", lun, names_of(topology.luns)));
     }
     return closure(topology, {lun}, to);
 }

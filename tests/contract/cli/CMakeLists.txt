@@ -1,5 +1,5 @@
-twinsite_test(cli LABEL contract TIMEOUT 600 SOURCES apply_test.cpp completion_test.cpp event_test.cpp explain_test.cpp
-              failback_test.cpp forms_test.cpp go_live_test.cpp import_corpus_test.cpp import_test.cpp json_test.cpp live_check_test.cpp
+twinsite_test(cli LABEL contract TIMEOUT 600 SOURCES apply_test.cpp completion_test.cpp confirmation_test.cpp event_test.cpp
+              explain_test.cpp failback_test.cpp forms_test.cpp go_live_test.cpp import_corpus_test.cpp import_test.cpp json_test.cpp live_check_test.cpp
               move_test.cpp others_test.cpp pacemaker_agrees_test.cpp remote_node_test.cpp resolve_test.cpp samples_test.cpp
               shared_cib_test.cpp takeover_test.cpp usage_test.cpp
               LINK twinsite_cluster twinsite_test_topologies)

@@ -79,7 +79,7 @@ TEST(Help, has_valid_examples_for_every_command) {
 TEST(UsageErrors, name_the_option_and_the_whole_command) {
     const std::map<std::string, std::string> errors{
         {"lun add green --size-mib 1024", "--home is required\nRun \"twinsite lun add --help\""},
-        {"lun add green --home rz1 --size-mib 32X", "--size-mib: expected a positive whole number"},
+        {"lun add green --home rz1 --size-mib 32X", "--size-mib: expected a positive number"},
         {"lun add green --home rz1 --size-mib -5", "--size-mib: \"-5\" is not a number"},
         {"lun add green --hom rz1", R"(option of lun add "--hom"; did you mean "--home"?)"},
         {"lun grow red blue --size-mib 1", "lun grow does not take \"blue\""},

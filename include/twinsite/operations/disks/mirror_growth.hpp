@@ -15,5 +15,7 @@ Result<std::int64_t> grow_mirror(Machines& machines, const site::Topology& topol
 
 /// What would prevent that now.
 Status check_mirror_growth(Machines& machines, const NamedDisk& disk);
+/// Whether the disks and the mirror already have the volume's size.
+Result<bool> is_mirror_grown(Machines& machines, const NamedDisk& disk);
 
 } // namespace twinsite::operations
