@@ -2,6 +2,7 @@
 """Runs twinsite commands for the web console, detached from the session, because Cockpit ends a page's processes with the page.
 
 usage: task start TITLE ARGUMENT...    run "twinsite ARGUMENT..." and print the task's ID
+       task cancel ID                  interrupt a running task
        task follow                     print the recent tasks as one line of JSON, and again after each change
 """
 
@@ -9,6 +10,7 @@ import fcntl
 import json
 import os
 import select
+import signal
 import subprocess
 import sys
 import tempfile
@@ -89,6 +91,14 @@ def run(name: str) -> None:
     command = ["twinsite", "--output", "json", "--progress", "json", *task["args"]]
     with tempfile.TemporaryFile("w+", errors="replace", dir=DIRECTORY) as output:
         with subprocess.Popen(command, stdout=output, stderr=subprocess.PIPE, errors="replace") as process:
+            def terminate(*_: object) -> None:
+                task["cancelled"] = True
+                process.terminate()
+
+            signal.signal(signal.SIGUSR1, terminate)
+            task["pid"] = os.getpid()
+            with suppress(OSError):
+                save(task)
             for line in process.stderr or ():
                 event = parse_object(line) or {"warning": line.rstrip()}
                 task["transfer"] = event if "transfer" in event else None
@@ -100,12 +110,21 @@ def run(name: str) -> None:
         result = parse_object(output.read())
     task.update(transfer=None, findings=result.get("findings", []))
     if "error" in result:
-        task.update(state="failed", error=result["error"]["message"])
+        task.update(state="failed", error=result["error"]["message"], code=result["error"].get("code", ""))
     elif "steps" in result and process.returncode in (0, 1):
         task.update(state="incomplete" if process.returncode else "ok")
+    elif task.get("cancelled"):
+        task.update(state="cancelled", error="What Pacemaker has begun continues. To finish the change, repeat it on this host.")
     else:
         task.update(state="interrupted", error=f"twinsite ended with status {process.returncode}; its outcome is unknown.")
     save(task)
+
+
+def cancel(name: str) -> None:
+    task = next((task for task in recent_tasks() if task["id"] == name), {})
+    if task.get("state") != "running" or "pid" not in task:
+        raise ValueError("the task is not running")
+    os.kill(task["pid"], signal.SIGUSR1)
 
 
 def follow() -> None:
@@ -128,6 +147,8 @@ def main() -> None:
             start(title, arguments)
         case ["run", name]:
             run(name)
+        case ["cancel", name]:
+            cancel(name)
         case ["follow"]:
             follow()
         case _:

@@ -27,6 +27,7 @@ declare const cockpit: EventTarget & {
         path: string[];
         options: Record<string, string | string[] | undefined>;
         go(path: string[], options?: object): void;
+        replace(path: string[], options?: object): void;
         encode(path: string[], options?: object): string;
     };
 };

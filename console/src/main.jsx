@@ -18,13 +18,16 @@ import "./styles/table.css";
 import "./styles/map.css";
 import "./styles/vm.css";
 
+/** @import { Change } from "./changes/change.js" */
+
 const MemoizedPage = memo(Page); // not rendered again for a task's progress
 
 function Application() {
     const access = useAdmin();
     const admin = access === true;
     const { tasks, error } = useTasks(admin);
-    const [change, propose] = useState(/** @type {import("./changes/change.js").Change | null} */ (null));
+    const [change, propose] = useState(/** @type {Change | null} */ (null));
+    const [started, setStarted] = useState(/** @type {{id: string, change: Change} | null} */ (null));
     const [taskId, openTask] = useState("");
     const finishedTasks = tasks.filter(task => task.state !== "running").map(task => task.id).join();
     const session = useMemo(() => ({ admin, finishedTasks, propose }), [admin, finishedTasks]);
@@ -34,9 +37,11 @@ function Application() {
             <MemoizedPage />
             <RecentTasks tasks={tasks} error={error} onOpen={openTask} />
             {admin && change &&
-                <ChangeDialog change={change} onClose={() => propose(null)} onStarted={id => { propose(null); openTask(id); }} />}
+                <ChangeDialog change={change} onClose={() => propose(null)}
+                    onStarted={(id, complete) => { propose(null); openTask(id); setStarted({ id, change: complete }); }} />}
             {admin && taskId &&
-                <TaskDialog task={tasks.find(task => task.id === taskId)} error={error} onClose={() => openTask("")} />}
+                <TaskDialog task={tasks.find(task => task.id === taskId)} error={error} onClose={() => openTask("")}
+                    onReview={started?.id === taskId ? () => { openTask(""); propose(started.change); } : undefined} />}
         </SessionContext.Provider>
     );
 }

@@ -6,9 +6,12 @@
  * @property {string} [option] such as "--size"; without it, the value is a positional argument
  * @property {boolean} [flag] a checkbox
  * @property {[value: string, text: string][]} [choices]
+ * @property {import("../data/lists.js").ListName} [list] provides the choices
+ * @property {string} [none] the text of the empty choice of a list; without it, any text may be typed
+ * @property {{label: string, accept?: string}} [upload] adds a file to the list
  * @property {string} [value] the initial value
  * @property {string} [prefix] precedes the value in the argument
- * @property {string[]} [replaces] options that are omitted when this field has a value
+ * @property {string[]} [replaces] options of other fields that are omitted when this one has a value
  * @property {string} [help]
  * @property {boolean} [required]
  * @property {boolean} [advanced] hidden until the user asks for more options
@@ -22,6 +25,7 @@
  * @property {string} [subject] the name that confirms a destructive plan; by default, the value of the first field
  * @property {boolean} [destructive] asks for the name even if no step is marked as destructive
  * @property {Field[]} [fields]
+ * @property {string[]} [checks] what the user must verify before confirming
  */
 
 export const WAIT = "--wait=1800";
@@ -32,22 +36,50 @@ export const choicesOf = names => names.map(name => [name, name]);
 /** @param {Change} change */
 export const initialValues = ({ fields = [] }) => fields.map(field => field.value ?? field.choices?.[0]?.[0] ?? "");
 
-/** A leading hyphen could denote an option or standard output. @param {Change} change @param {string[]} values */
+/** @typedef {{index: number, text: string}} FieldError */
+
+/**
+ * A leading hyphen could denote an option or standard output.
+ * @param {Change} change
+ * @param {string[]} values
+ * @returns {FieldError | null}
+ */
 export function validate({ fields = [] }, values) {
     for (const [index, field] of fields.entries()) {
         const value = values[index].trim();
-        if (field.required && !value) return `${field.label} is required.`;
-        if (value.startsWith("-")) return `${field.label} must not start with a hyphen.`;
+        if (field.required && !value) return { index, text: `${field.label} is required.` };
+        if (value.startsWith("-")) return { index, text: `${field.label} must not start with a hyphen.` };
     }
-    return "";
+    return null;
+}
+
+/**
+ * The field whose option or value the error of a plan names.
+ * @param {Change} change
+ * @param {string[]} values
+ * @param {Partial<Plan>} plan
+ * @returns {FieldError | null}
+ */
+export function blame({ fields = [] }, values, { error, findings = [] }) {
+    if (!error || !["invalid-request", "no-such-object", "already-exists"].includes(error.code)) return null;
+    const problems = findings.filter(finding => finding.severity === "error").map(finding => finding.problem);
+    for (const text of [error.message, ...problems]) {
+        const index = fields.findIndex(({ option, flag }, at) => {
+            const value = values[at].trim();
+            return value && !flag && (text.startsWith(`${option}:`) || text.includes(`"${value}"`) ||
+                (value.startsWith("/") && text.includes(value)) || (!option && error.code === "already-exists"));
+        });
+        if (index >= 0) return { index, text: text.replace(/^--[a-z-]+: /, "") };
+    }
+    return null;
 }
 
 /** @param {Change} change @param {string[]} values one for each field; empty ones are omitted */
 export function argumentsOf({ args, fields = [] }, values) {
     const replaced = fields.flatMap(({ replaces = [] }, index) => (values[index].trim() ? replaces : []));
-    return args.concat(fields.flatMap(({ option, flag, prefix = "" }, index) => {
+    return args.concat(fields.flatMap(({ option = "", flag, prefix = "", replaces = [] }, index) => {
         const value = values[index].trim();
-        if (!value || replaced.includes(option ?? "")) return [];
+        if (!value || (replaced.includes(option) && !replaces.includes(option))) return [];
         if (!option) return prefix + value;
         return flag ? option : `${option}=${prefix}${value}`;
     }));

@@ -1,5 +1,6 @@
 // Changes to a VM's hardware.
 import { NONE, size } from "../ui/format.js";
+import { isoField } from "./files.js";
 
 /** @import { Change, Field } from "./change.js" */
 
@@ -23,11 +24,15 @@ export const addDisk = vm => set(vm, "Add disk", [
 ]);
 
 /** @param {Vm} vm */
-export const addInterface = vm => set(vm, "Add interface", [{ label: "Network bridge", option: "--add-nic", required: true }]);
+export const addInterface = vm => set(vm, "Add interface", [
+    { label: "Network", option: "--add-nic", list: "networks", none: "None" },
+    { label: "Network bridge", option: "--add-nic", list: "bridges", help: "Instead of a network" },
+]);
 
 /** @param {Vm} vm */
 export const insertCd = vm => set(vm, "Insert CD", [
-    { label: "ISO image", option: "--cdrom", required: true, help: "Absolute path on the host that you are logged in to" },
+    isoField("ISO image"),
+    { label: "Other ISO image", option: "--cdrom", advanced: true, help: "Absolute path on the host that you are logged in to" },
 ]);
 
 /** @param {Vm} vm @param {string} drive */

@@ -41,3 +41,23 @@ export const restore = ({ name }, store, { backup, disks }) => ({
         help: "An unused LUN/VOLUME or a file. Leave all destinations empty to overwrite the disks of the stopped VM",
     })),
 });
+
+/** @param {string} name @param {string} store @param {Backup} backup @returns {Change} */
+export const restoreDeleted = (name, store, { backup }) => ({
+    verb: "Restore", title: `Restore the deleted VM ${name}`, subject: name,
+    args: ["restore", `vm:${name}`, `--from=${store}`, `--backup=${backup}`],
+    fields: [{ label: "Leave it stopped", option: "--no-start", flag: true }],
+});
+
+/** @param {string} name @param {string} store @param {Backup} backup @returns {Change} */
+export const restoreAsNew = (name, store, { backup }) => ({
+    verb: "Restore as new", title: `Restore backup ${backup} of ${name} as a new VM`, subject: name,
+    args: ["restore", `vm:${name}`, `--from=${store}`, `--backup=${backup}`],
+    fields: [{ label: "Name of the new VM", option: "--as", required: true }],
+});
+
+/** @param {string} name @param {string} store @param {Backup} backup @returns {Change} */
+export const testRestore = (name, store, { backup }) => ({
+    verb: "Test", title: `Test backup ${backup} of ${name}`, subject: name,
+    args: ["restore", `vm:${name}`, `--from=${store}`, `--backup=${backup}`, "--test"],
+});

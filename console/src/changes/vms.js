@@ -1,5 +1,6 @@
 // Changes to a VM's existence, power state and location.
 import { choicesOf, WAIT } from "./change.js";
+import { IMAGE, isoField, SSH_KEY } from "./files.js";
 
 /** @import { Change } from "./change.js" */
 
@@ -14,17 +15,20 @@ export function createVm({ sites, node }) {
             { label: "Memory", option: "--memory", value: "2G", required: true, help: "With a unit, such as 512M or 4G" },
             { label: "CPUs", option: "--cpus", value: "1" },
             { label: "Disk size", option: "--disk-size", value: "20G", help: "Leave empty to use the size of the image" },
-            { label: "Network bridge", option: "--bridge", value: "br0" },
-            { label: "Installation ISO", option: "--cdrom", help },
-            { label: "Disk image", option: "--image", help: `Instead of an ISO. ${help}` },
-            { label: "Driver ISO", option: "--cdrom", help, advanced: true },
-            { label: "Guest OS", option: "--osinfo", help: "Such as debian11 or win2k22", advanced: true },
+            { label: "Guest OS", option: "--osinfo", list: "systems", help: "Such as debian11 or win2k22" },
+            { label: "Network", option: "--network", list: "networks", none: "Use the bridge", replaces: ["--bridge"] },
+            { label: "Network bridge", option: "--bridge", value: "br0", list: "bridges" },
+            isoField("Installation ISO"),
+            IMAGE,
+            { ...isoField("Driver ISO"), advanced: true },
+            { label: "Other ISO image", option: "--cdrom", help, advanced: true },
+            { label: "Other disk image", option: "--image", replaces: ["--image"], help, advanced: true },
             { label: "Firmware", option: "--firmware", advanced: true,
                 choices: [["", "Default"], ["bios", "BIOS"], ["uefi", "UEFI"], ["uefi-secure", "UEFI with Secure Boot"]] },
             { label: "Add a TPM 2.0 (requires UEFI)", option: "--tpm", flag: true, advanced: true },
-            { label: "Storage", option: "--lun", replaces: ["--site"], advanced: true,
-                help: "A datastore, or LUN/VOLUME, which also determines the home site. Default: a new volume" },
-            { label: "SSH public key", option: "--ssh-key", help: `For cloud-init. ${help}`, advanced: true },
+            { label: "Storage", option: "--lun", list: "storage", none: "A new volume", replaces: ["--site"], advanced: true,
+                help: "Existing storage also determines the home site" },
+            { ...SSH_KEY, advanced: true },
         ],
     };
 }
@@ -44,6 +48,14 @@ export const restart = vm => vmCommand(vm, "Restart", "restart");
 export const powerOff = vm => ({ ...vmCommand(vm, "Power off", "stop", "--force"), destructive: true });
 /** @param {Vm} vm */
 export const removeVm = vm => ({ ...vmCommand(vm, "Remove", "remove", `--confirm=${vm.name}`), destructive: true });
+
+/** @param {Vm} vm @returns {Change} */
+export const clone = ({ name }) => ({
+    verb: "Clone", title: `Clone ${name}`, subject: name, args: ["clone", name],
+    fields: [
+        { label: "Name of the copy", required: true }, SSH_KEY, { label: "Leave it stopped", option: "--no-start", flag: true },
+    ],
+});
 
 /** @param {Vm} vm @param {Status} status @returns {Change} */
 export function migrate(vm, { nodes }) {

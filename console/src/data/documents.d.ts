@@ -21,9 +21,11 @@ interface Lun {
 interface Vm {
     name: string; home: string; site: string; place: string; node: string; state: string;
     memory_mib: number | null; cpus: number | null; volumes: string[]; last_backup?: number;
-    last_restore_test?: number; last_offsite_backup?: number;
+    last_restore_test?: number; last_offsite_backup?: number; tags?: string[];
     apart_from_lun: boolean; disabled: boolean; degraded: string; outage: string;
 }
+
+interface Guest { name: string; node: string; addresses: string[] | null; used_cpus: number | null; used_memory_mib: number | null }
 
 interface Loss { kind: string; name: string; verdict: string; displaced_mib: number; free_mib: number; reason: string }
 
@@ -43,7 +45,7 @@ interface Outcome { vms: VmOutcome[]; luns: LunOutcome[]; needs_go_live: boolean
 interface Prediction extends Outcome { failed_nodes: string[]; quorum_lost?: boolean; after_go_live?: Outcome }
 
 interface VmDetails {
-    on_node_since: number | null;
+    on_node_since: number | null; addresses?: string[] | null;
     disks: { volume: string; size_mib: number | null; devices: string[] }[];
     networks: { name: string; mac: string }[] | null;
     hardware: { kind: string; device: string; value: string }[];
@@ -52,14 +54,17 @@ interface VmDetails {
     failures: { node: string; action: string; reason: string }[];
 }
 
-interface LoadSample { time: number; cpus: number; memory_mib: number; disk_mib_s: number; network_mib_s: number }
+interface LoadSample {
+    time: number; cpus: number; memory_mib: number; disk_mib_s: number; network_mib_s: number;
+    disk_iops?: number; disk_latency_ms?: number;
+}
 interface LoadCounters {
     node: string; time_ms: number;
     cpu_seconds: number | null; memory_mib: number | null; disk_mib: number | null; network_mib: number | null;
 }
 
 interface Snapshot { of: string; name: string; taken: number; volume: string; node: string; state: string }
-interface Backup { backup: number; taken: number; consistency: string; disks: { name: string; bytes: number }[] }
+interface Backup { backup: number; subject?: string; taken: number; consistency: string; disks: { name: string; bytes: number }[] }
 interface Volume {
     name: string; lun: string; size_mib: number | null; allocated_mib?: number | null;
     vms: string[]; clients?: string[]; role: string;
@@ -69,13 +74,14 @@ interface HistoryEvent { time_ms: number; node: string; kind: string; text: stri
 
 interface Plan {
     steps?: { node: string; step: string; destructive: boolean; would: string[]; state: string }[];
+    plan?: string; effects?: { text: string; risk: boolean }[]; details?: string[]; error?: { code: string; message: string };
     messages?: string[]; warnings?: string[]; findings?: Finding[];
     preflight?: { node: string; subject: string; verdict: string; text: string }[];
 }
 
 interface TaskEvent { node?: string; step?: string; activity?: string; message?: string; warning?: string }
 interface Task {
-    id: string; title: string; args: string[]; user: string; started: number; state: string; error: string;
+    id: string; title: string; args: string[]; user: string; started: number; state: string; error: string; code?: string;
     events: TaskEvent[]; findings: Finding[];
     transfer: {
         transfer: string; done_bytes: number; total_bytes: number; bytes_per_second: number; seconds_left: number | null;

@@ -11,6 +11,12 @@ export async function startTask(title, args) {
     return end["exit-status"] === 0 ? { id: output.trim() } : { error: causeOf(end) };
 }
 
+/** Returns the error, or "". @param {string} id */
+export async function cancelTask(id) {
+    const { end } = await run(program([RUNNER, "cancel", id], true));
+    return end["exit-status"] === 0 ? "" : causeOf(end);
+}
+
 /** The recent tasks on this host, newest first. @param {boolean} admin */
 export function useTasks(admin) {
     const [state, setState] = useState({ tasks: /** @type {Task[]} */ ([]), error: "" });

@@ -6,17 +6,28 @@ import { startTask } from "../data/tasks.js";
 import { Findings } from "../ui/findings.jsx";
 import { commandLine } from "../ui/format.js";
 import { Alert, State } from "../ui/indicators.jsx";
+import { Truncated } from "../ui/layout.jsx";
 import { Input } from "./form.jsx";
 
 const ALLOW_RESTARTS = "--allow-restarts";
 
 /** @param {{plan: Plan}} props */
-function PlanDetails({ plan: { steps = [], messages = [], warnings = [], preflight = [], findings } }) {
+function PlanDetails({ plan }) {
+    const { steps = [], messages = [], warnings = [], preflight = [], effects = [], details = [], findings } = plan;
     const checks = preflight.filter(check => check.verdict !== "ok").map(check => `${check.node}: ${check.text}`);
+    const [risks, others] = [true, false].map(risk => effects.filter(effect => effect.risk === risk).map(effect => effect.text));
+    const folded = new Set(details);
+    const notes = messages.filter(text => !folded.has(text));
     return (
         <>
             {[...warnings, ...checks].map((text, index) => <Alert key={index} tone="warning" title={text} />)}
+            {risks.length > 0 && <Alert tone="warning" title="Interruptions and lost redundancy">{risks.join("\n")}</Alert>}
             <Findings findings={findings} />
+            {notes.length > 0 && <pre tabIndex={0}>{notes.join("\n")}</pre>}
+            {others.length > 0 &&
+                <div role="group" aria-label="Effects">
+                    <Truncated limit={8}>{others.map((text, index) => <p key={index}>{text}</p>)}</Truncated>
+                </div>}
             {steps.length > 0 &&
                 <ol className="steps" aria-label="Steps">
                     {steps.map((step, index) => (
@@ -31,7 +42,8 @@ function PlanDetails({ plan: { steps = [], messages = [], warnings = [], preflig
                         </li>
                     ))}
                 </ol>}
-            {messages.length > 0 && <pre tabIndex={0}>{messages.join("\n")}</pre>}
+            {details.length > 0 &&
+                <details><summary>Changes to the CIB</summary><pre tabIndex={0}>{details.join("\n")}</pre></details>}
         </>
     );
 }
@@ -39,11 +51,12 @@ function PlanDetails({ plan: { steps = [], messages = [], warnings = [], preflig
 /**
  * @param {object} props
  * @param {import("../changes/change.js").Change & {subject: string}} props.change with all its arguments
+ * @param {(plan: Partial<Plan>) => void} props.onPlan
  * @param {(id: string) => void} props.onStarted
  * @param {() => void} [props.onBack]
  * @param {() => void} props.onClose
  */
-export function Review({ change, onStarted, onBack, onClose }) {
+export function Review({ change, onPlan, onStarted, onBack, onClose }) {
     const [restarts, setRestarts] = useState("");
     const request = restarts ? [...change.args, ALLOW_RESTARTS] : change.args;
     /** @type {import("../data/query.js").Answer<Plan>} */
@@ -52,17 +65,20 @@ export function Review({ change, onStarted, onBack, onClose }) {
     const [launch, setLaunch] = useState({ busy: false, error: "" });
     const heading = useRef(/** @type {HTMLHeadingElement | null} */ (null));
     useEffect(() => heading.current?.focus(), []);
+    useEffect(() => { if (plan.data) onPlan(plan.data); }, [plan.data, onPlan]);
+    const { checks = [] } = change;
+    const [verified, setVerified] = useState(checks.map(() => ""));
     const args = [...request, "--yes"];
     const steps = plan.error ? undefined : plan.data?.steps;
     const destructive = change.destructive || restarts || steps?.some(step => step.destructive);
-    const ready = steps && !launch.busy && (!destructive || typed === change.subject);
+    const ready = steps && !launch.busy && verified.every(Boolean) && (!destructive || typed === change.subject);
 
     /** @param {import("react").FormEvent} event */
     async function submit(event) {
         event.preventDefault();
         if (!ready) return;
         setLaunch({ busy: true, error: "" });
-        const { id, error = "" } = await startTask(change.title, args);
+        const { id, error = "" } = await startTask(change.title, [...args, `--expect-plan=${plan.data?.plan}`]);
         if (id) onStarted(id);
         else setLaunch({ busy: false, error });
     }
@@ -79,6 +95,9 @@ export function Review({ change, onStarted, onBack, onClose }) {
                     onChange={setRestarts} />}
             <h3>Equivalent command</h3>
             <pre className="command">{commandLine(args)}</pre>
+            {steps && checks.map((label, index) =>
+                <Input key={label} field={{ label, flag: true }} value={verified[index]}
+                    onChange={value => setVerified(verified.map((old, at) => (at === index ? value : old)))} />)}
             {steps && destructive &&
                 <Input field={{ label: `Type "${change.subject}" to confirm` }} value={typed} onChange={setTyped} />}
             {launch.error && <Alert tone="bad" title="The start of the task was not confirmed">{launch.error}</Alert>}

@@ -1,4 +1,7 @@
 // The progress and result of a task.
+import { useState } from "react";
+
+import { cancelTask } from "../data/tasks.js";
 import { Findings } from "../ui/findings.jsx";
 import { bytes, commandLine, duration, time } from "../ui/format.js";
 import { Alert } from "../ui/indicators.jsx";
@@ -40,14 +43,22 @@ function TaskDetails({ task }) {
     );
 }
 
-/** @param {{task?: Task, error: string, onClose: () => void}} props */
-export function TaskDialog({ task, error, onClose }) {
+/** @param {{task?: Task, error: string, onReview?: () => void, onClose: () => void}} props */
+export function TaskDialog({ task, error, onReview, onClose }) {
+    const [refusal, setRefusal] = useState("");
     return (
         <Dialog title={task?.title ?? "Starting the task…"} onClose={onClose}>
             <div className="stack">
                 {error && <Alert tone="bad" title="The task's current state is unknown">{error}</Alert>}
                 {task && <TaskDetails task={task} />}
-                <footer><button onClick={onClose}>Close</button></footer>
+                {refusal && <Alert tone="warning" title="The task was not cancelled">{refusal}</Alert>}
+                <footer className="row">
+                    <button onClick={onClose}>Close</button>
+                    {task?.code === "plan-changed" && onReview &&
+                        <button className="primary" onClick={onReview}>Review the new plan</button>}
+                    {task?.state === "running" &&
+                        <button className="danger" onClick={() => cancelTask(task.id).then(setRefusal)}>Cancel task</button>}
+                </footer>
             </div>
         </Dialog>
     );

@@ -31,9 +31,9 @@ function Chips({ chips }) {
             <Truncated limit={12}>
                 {chips.map(({ name, look, departed }) => (
                     <a key={name} className={`chip ${look.tone} ${departed ? "departed" : ""}`} href={href(["vms", name])}
-                        aria-label={`${name}: ${look.label}`} title={look.label}>
+                        title={`${name}: ${look.label}`}>
                         {departed ? <s>{name}</s> : <State tone={look.tone} label={name} />}
-                        {look.tone !== "good" && <small>{look.label}</small>}
+                        <small className={look.tone === "good" ? "unseen" : ""}>{look.label}</small>
                     </a>
                 ))}
             </Truncated>

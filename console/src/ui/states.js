@@ -22,7 +22,7 @@ export const hostLook = lookup({
 });
 export const resultLook = lookup({
     ok: ["good", "Completed"], running: ["busy"], incomplete: ["warning", "Completed with findings"],
-    refused: ["warning"], failed: ["bad"], interrupted: ["bad"],
+    refused: ["warning"], failed: ["bad"], interrupted: ["bad"], cancelled: ["warning"],
 });
 export const fateLook = lookup({
     stays: ["good", "Unaffected"], migrates: ["busy"], moves: ["busy", "Fails over"], restarts: ["warning"],

@@ -51,9 +51,12 @@ function Pager({ page, total, onChange }) {
  * @param {(row: Row) => string} [props.rowKey] keeps the focus on a row when the order changes
  * @param {(row: Row) => ReactNode} [props.actions]
  * @param {string} [props.search] the initial search text; without it there is no search field
+ * @param {(text: string) => void} [props.onSearch]
  * @param {string} [props.sortBy] a column's title
+ * @param {(keys: string[]) => ReactNode} [props.bulk] the actions for the selected rows that match the search; needs `rowKey`
  */
-export function Table({ noun, rows, columns, rowKey, actions, search, sortBy = "" }) {
+export function Table({ noun, rows, columns, rowKey, actions, search, onSearch, sortBy = "", bulk }) {
+    const [marked, setMarked] = useState(/** @type {Set<string>} */ (new Set()));
     const [text, setText] = useState(search ?? "");
     const [order, setOrder] = useState({ title: sortBy, sign: 1 });
     const [wantedPage, setPage] = useState(0);
@@ -67,23 +70,43 @@ export function Table({ noun, rows, columns, rowKey, actions, search, sortBy = "
             </button>
         </th>
     ));
+    const keys = bulk && rowKey ? found.map(rowKey) : [];
+    const selected = keys.filter(key => marked.has(key));
+    const mark = (/** @type {string} */ label, /** @type {string[]} */ some) => (
+        <input type="checkbox" aria-label={`Select ${label}`} checked={some.every(key => marked.has(key))}
+            onChange={({ target }) =>
+                setMarked(new Set(target.checked ? [...marked, ...some] : [...marked].filter(key => !some.includes(key))))} />
+    );
     const body = found.slice(page * PAGE_ROWS, (page + 1) * PAGE_ROWS).map((row, index) => (
         <tr key={rowKey?.(row) ?? index}>
-            {columns.map(({ title, value, cell }) =>
-                <td key={title} data-label={title}><div>{cell ? cell(row) : value(row) || NONE}</div></td>)}
+            {columns.map(({ title, value, cell }, column) => (
+                <td key={title} data-label={title}>
+                    <div>
+                        {bulk && rowKey && column === 0 && mark(rowKey(row), [rowKey(row)])}
+                        {cell ? cell(row) : value(row) || NONE}
+                    </div>
+                </td>
+            ))}
             {actions && <td className="actions"><div className="row end">{actions(row)}</div></td>}
         </tr>
     ));
     return (
         <>
             {search !== undefined &&
-                <input type="search" aria-label={`Search ${noun}`} placeholder={`Search ${noun}`} value={text}
-                    onChange={event => { setText(event.target.value); setPage(0); }} />}
+                <div className="row">
+                    <input type="search" aria-label={`Search ${noun}`} placeholder={`Search ${noun}`} value={text}
+                        onChange={event => { setText(event.target.value); setPage(0); onSearch?.(event.target.value); }} />
+                    {keys.length > 0 && <label className="row">{mark(`all ${keys.length}`, keys)}Select all {keys.length}</label>}
+                    {selected.length > 0 &&
+                        <div className="row" role="group" aria-label="Selection">
+                            <small>{selected.length} selected:</small>{bulk?.(selected)}
+                        </div>}
+                </div>}
             {found.length === 0
                 ? <p className="empty">No {noun}{text && " match the search"}.</p>
                 : <div className="table">
                     <table aria-label={noun}>
-                        <thead><tr>{headings}{actions && <th aria-label="Actions" />}</tr></thead>
+                        <thead><tr>{headings}{actions && <th><span className="unseen">Actions</span></th>}</tr></thead>
                         <tbody>{body}</tbody>
                     </table>
                 </div>}

@@ -1,12 +1,15 @@
 // The header, the banners and the selected view.
+import { incidentsOf } from "../changes/recovery.js";
 import { useSession } from "../data/session.js";
 import { useLocation } from "../data/shell.js";
 import { useStatus } from "../data/status.js";
+import { ChangeButton } from "../ui/change-button.jsx";
 import { ErrorBoundary } from "../ui/error-boundary.jsx";
 import { time } from "../ui/format.js";
 import { Alert, State } from "../ui/indicators.jsx";
 import { Tabs } from "../ui/layout.jsx";
 import { verdictLook } from "../ui/states.js";
+import { AllBackups } from "./backups.jsx";
 import { History } from "./history.jsx";
 import { Hosts } from "./hosts.jsx";
 import { Overview } from "./overview.jsx";
@@ -20,6 +23,7 @@ const VIEWS = {
     whatif: { title: "What if", View: WhatIf },
     vms: { title: "VMs", View: Vms },
     storage: { title: "Storage", View: Storage },
+    backups: { title: "Backups", View: AllBackups },
     hosts: { title: "Hosts", View: Hosts },
     history: { title: "History", View: History },
 };
@@ -37,6 +41,16 @@ function Banner({ status, problem, confirmed }) {
             {lost.length > 0 && `It has no contact with ${lost.join(", ")}. `}This page shows only its side of the cluster.
         </Alert>
     );
+}
+
+/** @param {{status: Status}} props */
+function Incidents({ status }) {
+    return incidentsOf(status).map(({ title, text, change }) => (
+        <section key={title} className={`incident ${change ? "bad" : "warning"}`} aria-label={title}>
+            <div role="alert"><h2>{title}</h2><p>{text}</p></div>
+            {change && <ChangeButton primary change={change} />}
+        </section>
+    ));
 }
 
 export function Page() {
@@ -61,6 +75,7 @@ export function Page() {
             </header>
             <Banner {...feed} />
             <main key={current} className={problem && status ? "stale" : ""}>
+                {status && !problem && <Incidents status={status} />}
                 {!admin && <Alert tone="info" title="Read-only: turn on administrative access to make changes" />}
                 <ErrorBoundary>
                     {status ? <View status={status} /> : current === "history" && <History />}

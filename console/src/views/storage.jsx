@@ -9,6 +9,7 @@ import { Card } from "../ui/layout.jsx";
 import { lunLook } from "../ui/states.js";
 import { Table } from "../ui/table.jsx";
 import { Paths } from "./paths.jsx";
+import { Uploads } from "./uploads.jsx";
 
 /** @import { Column } from "../ui/table.jsx" */
 /** @typedef {import("../data/query.js").Answer<{volumes: Volume[]}>} Listing */
@@ -104,6 +105,7 @@ export function Storage({ status }) {
                             </>
                         )} />}
             </Card>
+            {admin && <Uploads host={status.node} />}
         </>
     );
 }

@@ -2,7 +2,8 @@
 import { lazy, Suspense } from "react";
 
 import { resize } from "../changes/hardware.js";
-import { changeSite, migrate, powerOff, removeVm, restart, shutDown, start } from "../changes/vms.js";
+import { tag } from "../changes/selection.js";
+import { changeSite, clone, migrate, powerOff, removeVm, restart, shutDown, start } from "../changes/vms.js";
 import { useSession } from "../data/session.js";
 import { href } from "../data/shell.js";
 import { ChangeButton } from "../ui/change-button.jsx";
@@ -44,6 +45,8 @@ export function VmPage({ vm, status, tab }) {
                         <ChangeButton change={migrate(vm, status)} disabled={!running} />
                         <ChangeButton change={changeSite(vm, status)} />
                         <ChangeButton change={resize(vm)} />
+                        <ChangeButton change={clone(vm)} />
+                        <ChangeButton change={tag([vm.name])} />
                         <ChangeButton change={powerOff(vm)} disabled={vm.state === "stopped" && vm.disabled} />
                         <ChangeButton change={removeVm(vm)} />
                     </div>

@@ -44,6 +44,7 @@ export function Summary({ vm }) {
     const pending = details.pending?.map(({ kind, device, from, to }) => `${kind} ${device}: ${from || NONE} → ${to || NONE}`);
     const facts = {
         Host: vm.node, "Home site": vm.home, CPUs: vm.cpus, Memory: size(vm.memory_mib),
+        Addresses: details.addresses?.join(" "), Tags: vm.tags?.join(", "),
         "On this host since": time(details.on_node_since), "Last backup": time(vm.last_backup),
         "Last test restore": time(vm.last_restore_test), "Last off-site backup": time(vm.last_offsite_backup),
     };

@@ -31,14 +31,22 @@ async function migrate(ui) {
 async function create(ui) {
     await ui.sees("Connected", ui.labelled("Inter-site link"));
     await ui.open("VMs");
+    const file = (name, source) => ({
+        name, upload: { name, mimeType: "application/octet-stream", buffer: Buffer.from(lab("exec", "rz1-a", source), "base64") },
+    });
     await ui.review("Create VM", {
-        values: { Name: VM, "Home site": "rz2", Memory: "64M", "Disk size": "32M", "Disk image": "/srv/echo.img" },
+        values: {
+            Name: VM, "Home site": "rz2", Memory: "64 MiB", "Disk size": "32M",
+            "Upload an ISO image": file(`${VM}.iso`, "xorriso -as mkisofs -quiet /etc/hostname | base64"),
+            "Upload a disk image": file(`${VM}.img`, "head -c 512 /srv/echo.img | base64"),
+        },
     });
     await ui.screenshot("lab-plan");
     await ui.confirm("Create VM", await ui.dialog.getByLabel("to confirm").count() ? VM : undefined);
     await ui.open(VM);
     await runningOn(ui);
     await ui.sees("br0", ui.labelled("Devices"));
+    await ui.sees(`${VM}`, ui.labelled("Devices").getByRole("row").filter({ hasText: "CD drive" }));
 }
 
 async function typeAndMigrate(ui) {
@@ -56,6 +64,10 @@ async function typeAndMigrate(ui) {
 async function showLoad(ui) {
     await ui.open("VMs", VM, "Load");
     await ui.sees(/peak \d/, ui.labelled("CPU"));
+    const host = await runningOn(ui);
+    lab("exec", host, "twinsite balance --sample && sleep 2 && twinsite balance --sample");
+    await ui.frame.getByRole("combobox").selectOption("hour");
+    await ui.sees(/peak \d/, ui.labelled("Disk requests"));
 }
 
 async function refuseViewer(ui, browser) {
@@ -126,10 +138,113 @@ async function restoreAndRemove(ui) {
     await ui.screenshot("lab-storage");
 }
 
+async function restoreDeleted(ui) {
+    await ui.open("Backups");
+    await ui.frame.getByLabel("Location").fill("/var/backups");
+    await ui.button("List backups").click();
+    const scope = ui.labelled("backups").getByRole("row").filter({ hasText: `${VM} Deleted` });
+    await scope.waitFor();
+    await ui.screenshot("lab-all-backups");
+    await ui.review("Restore", { scope, values: {} });
+    await ui.confirm("Restore", await ui.dialog.getByLabel("to confirm").count() ? VM : undefined);
+    await ui.open("VMs", VM);
+    await runningOn(ui);
+}
+
+async function clone(ui) {
+    await ui.open("VMs", VM);
+    await ui.review("Clone", { values: { "Name of the copy": `${VM}b` } });
+    await ui.confirm("Clone", await ui.dialog.getByLabel("to confirm").count() ? VM : undefined);
+    await ui.open("VMs");
+    await ui.sees("Running", ui.row(`${VM}b`));
+}
+
+/** Only guests with an agent have addresses, such as the quick start's in a lab that is reused. */
+async function findByAddress(ui) {
+    await ui.open("VMs");
+    await ui.sees(/MiB used/, ui.row(VM));
+    const { vms } = JSON.parse(lab("exec", "rz1-a", "twinsite --json vm list --guests"));
+    for (const { name, addresses } of vms.filter(vm => vm.addresses?.length)) {
+        await ui.labelled("Search VMs").fill(addresses[0]);
+        await ui.sees(addresses[0], ui.row(name));
+        assert.deepEqual(await ui.labelled("VMs").getByRole("link").allInnerTexts(), [name]);
+        await ui.screenshot("lab-address");
+        console.log(`${name} was found by ${addresses[0]}`);
+    }
+    await ui.labelled("Search VMs").fill("");
+}
+
+/** These guests ignore the power button. */
+async function stopAll(ui) {
+    await ui.open("VMs");
+    await ui.frame.getByLabel(/^Select all/).check();
+    const count = await ui.labelled("VMs").getByRole("link").count();
+    await ui.review("Power off", { scope: ui.labelled("Selection") });
+    await ui.screenshot("lab-bulk");
+    await ui.confirm("Power off", `${count} VMs`);
+    for (const host of ["rz1-a", "rz1-b", "rz2-a", "rz2-b"]) assert.equal(lab("exec", host, "virsh list --name").trim(), "");
+    console.log(`${count} VMs were stopped`);
+    await ui.change("Start", { scope: ui.row(VM) });
+}
+
+async function failOver(ui) {
+    await ui.open("Overview");
+    const scope = ui.labelled("Site rz2 is unreachable");
+    await scope.waitFor();
+    await ui.screenshot("lab-site-lost");
+    await ui.review("Fail over", { scope });
+    await ui.sees("If any of them is still running", ui.dialog);
+    await ui.dialog.getByLabel("to confirm").fill("rz2");
+    assert.ok(await ui.button("Fail over", ui.dialog).isDisabled());
+    await ui.screenshot("lab-fail-over");
+    await ui.confirm("Fail over", "rz2");
+    await ui.labelled("Site rz2 is down").waitFor();
+    await ui.open("VMs", VM);
+    await runningOn(ui, "rz1");
+}
+
+async function loseSite(ui) {
+    lab("cut");
+    for (const host of ["rz2-a", "rz2-b"]) lab("power", host, "off");
+    try {
+        await failOver(ui);
+    } finally {
+        lab("join");
+        for (const host of ["rz2-a", "rz2-b"]) lab("power", host, "on");
+    }
+    await ui.open("Overview");
+    await ui.sees("4 of 4");
+    await ui.sees("In sync", ui.labelled("LUN rz2"));
+}
+
+/** The replica in rz1 is written by force while the VM runs in rz2. */
+async function splitBrain(ui) {
+    const { volumes } = JSON.parse(lab("exec", "rz1-a", "twinsite --json volume list"));
+    const devices = volumes.filter(volume => volume.lun === "rz2").map(volume => volume.device);
+    const fencing = policy => devices.map(device => `drbdsetup disk-options ${device} --fencing=${policy}`).join(" && ");
+    await ui.open("VMs", VM);
+    await runningOn(ui, "rz2");
+    lab("exec", "rz1-a", "timeout 200 sh -c 'until drbdadm role rz2 | grep Secondary/Primary; do sleep 1; done'");
+    lab("exec", "rz1-a", `drbdadm disconnect rz2 && ${fencing("dont-care")} && drbdadm primary --force rz2 &&
+        dd if=/dev/urandom of=${devices.at(-1)} bs=1M count=2 seek=8 oflag=direct && drbdadm secondary rz2 && drbdadm adjust rz2`);
+    await ui.open("Overview");
+    const scope = ui.labelled("LUN rz2 has a split brain");
+    await scope.waitFor();
+    await ui.screenshot("lab-split-brain");
+    await ui.review("Resolve", { scope, values: { "Site whose data are kept": "rz2" } });
+    await ui.sees("data lost", ui.dialog);
+    await ui.screenshot("lab-resolve");
+    await ui.confirm("Resolve", "rz2");
+    await scope.waitFor({ state: "detached" });
+    await ui.sees("In sync", ui.labelled("LUN rz2"));
+}
+
 const browser = await launch();
 try {
     const ui = await Console.logIn(browser, "admin", TIMEOUT_MS);
-    for (const step of [create, typeAndMigrate, showLoad, refuseViewer, cutPower, protect, restoreAndRemove]) {
+    const steps = [create, typeAndMigrate, showLoad, refuseViewer, cutPower, protect, restoreAndRemove, restoreDeleted, clone,
+        findByAddress, stopAll, splitBrain, loseSite];
+    for (const step of steps) {
         if (SELECTED.length > 0 && !SELECTED.includes(step.name)) continue;
         const began = Date.now();
         await step(ui, browser).catch(error => ui.fail(error));

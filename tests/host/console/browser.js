@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { existsSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 
+import axe from "axe-core";
 import { chromium } from "playwright-core";
 
 const WIDE = { width: 1440, height: 900 };
@@ -72,6 +73,11 @@ export class Console {
     async review(verb, { scope, values } = {}) {
         await this.button(verb, scope).click();
         for (const [label, value] of Object.entries(values ?? {})) {
+            if (value.upload) {
+                await this.labelled(`File: ${label}`, this.dialog).first().setInputFiles(value.upload);
+                await this.dialog.locator("option:checked", { hasText: value.name }).first().waitFor({ state: "attached" });
+                continue;
+            }
             const input = this.labelled(label, this.dialog);
             await (await input.evaluate(element => element.tagName) === "SELECT" ? input.selectOption(value) : input.fill(value));
         }
@@ -84,6 +90,7 @@ export class Console {
     /** Runs the reviewed change, and expects it to succeed. */
     async confirm(verb, name) {
         assert.deepEqual(await this.dialog.getByRole("alert").allInnerTexts(), []);
+        for (const check of await this.dialog.getByLabel(/^I have /).all()) await check.check();
         if (name) await this.dialog.getByLabel("to confirm").fill(name);
         await this.button(verb, this.dialog).click();
         const result = await this.dialog.locator(".alert strong", { hasText: /^(Completed|Failed|Interrupted)/ }).innerText();
@@ -115,6 +122,14 @@ export class Console {
             await sleep(400);
             await this.page.screenshot({ path: `${directory}/${name}-${form}.png` });
         }
+    }
+
+    /** Expects no serious or critical finding of axe-core. */
+    async audit() {
+        await this.frame.evaluate(axe.source);
+        const { violations } = await this.frame.evaluate(() => window.axe.run({ resultTypes: ["violations"] }));
+        const serious = violations.filter(({ impact }) => ["serious", "critical"].includes(impact));
+        assert.deepEqual(serious.map(({ id, nodes }) => `${id}: ${nodes[0].html} ${nodes[0].failureSummary}`), []);
     }
 
     /** Runs `body` on a phone's screen. */

@@ -1,17 +1,18 @@
 // The console in real Cockpit, with the real command on a CIB file. Run it through with-cockpit.
 import assert from "node:assert/strict";
+import { createHash, randomBytes } from "node:crypto";
 import { after, before, describe, it } from "node:test";
 
 import { Console, launch } from "./browser.js";
 import { createCluster, inject, inRoot, reportPaths, restore, settle, startGuest } from "./cluster.js";
 import { expectLines, typeOnScreen, typeOnSerial } from "./guest.js";
 
-const VIEWS = { Overview: "No problems", "What if": "Select sites", VMs: "red/db", Storage: "red/db", Hosts: "Site rz2",
-    History: "twinsite apply" };
+const VIEWS = { Overview: "No problems", "What if": "Select sites", VMs: "red/db", Storage: "red/db",
+    Backups: "None recorded", Hosts: "Site rz2", History: "twinsite apply" };
 let browser;
 let ui;
 
-const chip = (host, label) => ui.labelled(label, ui.labelled(`Host ${host}`));
+const chip = (host, label) => ui.labelled(`Host ${host}`).getByTitle(label, { exact: true });
 const isUnchanged = () => inRoot("cmp -s cib.xml healthy.xml && echo same || true") === "same\n";
 const cases = [];
 const test = (name, body) => cases.push([name, body]);
@@ -28,12 +29,15 @@ test("every view fits a narrow screen, and the theme follows Cockpit's", async (
     for (const [view, text] of Object.entries(VIEWS)) {
         await ui.open(view);
         await ui.sees(text);
+        await ui.audit();
         await ui.screenshot(view.toLowerCase().replace(" ", "-"));
         await ui.narrow(() => ui.frame.waitForFunction(() => innerWidth < 400 &&
             [...document.querySelectorAll("html, main, .table")].every(box => box.scrollWidth <= box.clientWidth)));
     }
     await ui.page.evaluate(() => localStorage.setItem("shell:style", "dark"));
     await ui.frame.waitForFunction(() => getComputedStyle(document.body).colorScheme === "dark");
+    await ui.open("VMs", "db");
+    await ui.audit();
     await ui.page.evaluate(() => localStorage.removeItem("shell:style"));
 });
 
@@ -70,6 +74,7 @@ test("data are marked as stale when the cluster is unreachable or the command ha
     await ui.sees("Stale data");
     await ui.sees("cannot connect to the cluster");
     assert.equal(await ui.frame.getByText("Healthy").count(), 0);
+    await ui.audit();
     await ui.screenshot("stale");
     restore();
     await ui.sees("Healthy");
@@ -110,6 +115,67 @@ test("VMs can be searched and sorted", async () => {
     assert.deepEqual((await names()).slice(0, 2), ["db", "erp"]);
     await ui.labelled("Search VMs").fill("WEB rz2");
     assert.deepEqual(await names(), ["web2"]);
+    await ui.open("web2");
+    await ui.sees("Last backup");
+    await ui.page.goBack();
+    await ui.labelled("Select web2").waitFor();
+    assert.deepEqual(await names(), ["web2"]);
+});
+
+test("selected VMs are tagged, found by the tag and shut down together", async () => {
+    await ui.open("VMs");
+    for (const name of ["web1", "web2", "wiki"]) await ui.labelled(`Select ${name}`).check();
+    const scope = ui.labelled("Selection");
+    await ui.change("Tag", { scope, values: { "Add tag": "<b>front</b>" } });
+    await ui.labelled("Search VMs").fill("<b>front");
+    await ui.sees("Select all 3");
+    assert.equal(await ui.frame.locator("b").count(), 0);
+    await ui.screenshot("selection");
+    assert.equal(await ui.review("Shut down", { scope }), "twinsite vm stop web1 web2 wiki --yes");
+    await ui.confirm("Shut down");
+    settle();
+    for (const name of ["web1", "web2", "wiki"]) await ui.sees("Stopped", ui.row(name));
+});
+
+test("a plan that has changed since its review does not run", async () => {
+    await ui.open("Hosts");
+    await ui.review("Drain", { scope: ui.row("rz1-b"), values: {} });
+    inRoot("twinsite drain node rz1-a --yes");
+    settle();
+    const before = inRoot("cat cib.xml");
+    await ui.button("Drain", ui.dialog).click();
+    await ui.button("Review the new plan").click();
+    await ui.sees("the remaining nodes lose quorum", ui.dialog);
+    assert.equal(inRoot("cat cib.xml"), before);
+    await ui.button("Cancel").click();
+});
+
+test("an upload arrives whole, and one that is refused or cancelled leaves nothing", async () => {
+    const files = () => inRoot("ls -A /var/lib/cockpit-twinsite/uploads");
+    const name = "<b>a $(touch ran) é.iso";
+    const buffer = randomBytes(20_000_001);
+    await ui.open("Storage");
+    const input = ui.labelled("File: Upload a file");
+    await input.setInputFiles({ name, mimeType: "application/octet-stream", buffer });
+    await ui.sees("19.1 MiB", ui.row(name));
+    assert.equal(inRoot("sha256sum </var/lib/cockpit-twinsite/uploads/*").split(" ")[0],
+        createHash("sha256").update(buffer).digest("hex"));
+    await input.setInputFiles({ name, mimeType: "application/octet-stream", buffer: Buffer.from("other") });
+    await ui.sees("already exists");
+    const sparse = `${process.env.CONSOLE_FILES}/sparse.iso`;
+    inRoot("truncate --size=15T sparse.iso");
+    await input.setInputFiles(sparse);
+    await ui.sees("has room for only");
+    inRoot("truncate --size=200M sparse.iso");
+    await input.setInputFiles(sparse);
+    await ui.sees(/^[1-9]\d?% of 200 MiB/);
+    await ui.button("Cancel upload").click();
+    inRoot('timeout 30 pidwait -f "uploads [r]eceive" || true');
+    assert.equal(files(), `${name}\n`);
+    await ui.button("Delete", ui.row(name)).click();
+    await ui.button("Confirm deletion").click();
+    await ui.sees("No files");
+    assert.equal(files(), "");
 });
 
 test("a destructive change needs the name, and the keyboard is sufficient", async () => {
@@ -136,7 +202,9 @@ test("a destructive change needs the name, and the keyboard is sufficient", asyn
 test("a change shows its plan first, survives the session, and is recorded with its user", async () => {
     await ui.open("Hosts");
     assert.equal(await ui.review("Drain", { scope: ui.row("rz1-b"), values: {} }), "twinsite drain node rz1-b --wait=1800 --yes");
-    await ui.sees("vm_erp: migrate rz1-b -> rz1-a", ui.dialog);
+    await ui.sees("VM erp migrates from rz1-b to rz1-a", ui.dialog);
+    assert.ok(await ui.dialog.getByText("vm_erp: migrate rz1-b -> rz1-a").isHidden());
+    await ui.audit();
     await ui.screenshot("plan");
     inRoot("touch hold");
     await ui.button("Drain", ui.dialog).click();
@@ -159,7 +227,7 @@ test("a change shows its plan first, survives the session, and is recorded with 
     await ui.sees("admin as root");
 });
 
-test("a task that fails or is killed shows why", async () => {
+test("a task that fails, is killed or is cancelled shows why", async () => {
     await ui.open("Hosts");
     const faults = [["rm cib.xml hold", "cannot connect to the cluster"],
         ['kill -KILL -- "-$(pgrep -f "task [r]un")"', "its outcome is unknown"]];
@@ -173,21 +241,35 @@ test("a task that fails or is killed shows why", async () => {
         await ui.sees(cause, ui.dialog.getByRole("alert"));
         await ui.button("Close").click();
     }
+    restore();
+    await ui.review("Drain", { scope: ui.row("rz2-b"), values: {} });
+    inRoot("touch hold");
+    await ui.button("Drain", ui.dialog).click();
+    await ui.button("Cancel task").click();
+    await ui.sees("Cancelled", ui.dialog);
+    await ui.button("Close").click();
+    assert.ok(isUnchanged());
     await ui.frame.getByText("Recent tasks").click();
     await ui.sees("Interrupted", ui.labelled("tasks"));
     await ui.screenshot("tasks");
     await ui.frame.getByText("Recent tasks").click();
 });
 
-test("names and messages stay text", async () => {
+test("errors appear beside their fields, and names and messages stay text", async () => {
     const name = "<b>a</b> $(touch /files/ran)";
     await ui.open("VMs");
-    assert.ok((await ui.review("Create VM", { values: { Name: name } })).includes(`vm add '${name}' --site=rz1`));
-    await ui.sees(name, ui.dialog.getByRole("alert"));
-    assert.ok(await ui.button("Create VM", ui.dialog).isDisabled());
+    await ui.button("Create VM").click();
+    const refusal = async (label, value, text) => {
+        await ui.labelled(label, ui.dialog).fill(value);
+        await ui.button("Review").click();
+        await ui.sees(text, ui.dialog.locator(".field", { has: ui.labelled(label) }).getByRole("alert"));
+    };
+    await refusal("Name", name, name);
     assert.equal(await ui.frame.locator("b").count(), 0);
     inRoot("test ! -e ran");
-    await ui.button("Back").click();
+    await refusal("Name", "db", "db");
+    await refusal("Memory", "much", /number/);
+    await ui.audit();
     await ui.labelled("Name", ui.dialog).fill("--yes");
     await ui.button("Review").click();
     await ui.sees("Name must not start with a hyphen");
@@ -227,6 +309,13 @@ test("load graphs show the recorded hours, with gaps where there are none", asyn
     await ui.sees("peak 4.00 CPUs", ui.labelled("CPU"));
     await ui.sees("No measurements from rz1-b");
     assert.equal(await ui.labelled("CPU").locator(".line").count(), 2);
+    inRoot(`mkdir -p /run/twinsite-load.minutes
+        minute=$((EPOCHSECONDS / 60 - 5))
+        { echo minute $minute; printf '60\\t%s\\t1\\t%s\\tdb\\t\\n' 30 cpu 1200 disk-requests 9000 disk-wait; } \\
+            >/run/twinsite-load.minutes/$(printf %03d $((minute % 60)))`);
+    await ui.frame.getByRole("combobox").selectOption("hour");
+    await ui.sees("peak 7.5 ms", ui.labelled("Disk latency"));
+    await ui.sees("peak 20/s", ui.labelled("Disk requests"));
     await ui.screenshot("load");
 });
 
@@ -256,6 +345,7 @@ test("a user without administrative access can only look", async () => {
     const task = ["/usr/libexec/cockpit-twinsite/task", "start", "Stop", "vm", "stop", "db", "--yes"];
     assert.equal(await ui.spawn(task, "require"), "access-denied");
     assert.match(await ui.spawn(task), /Permission denied/);
+    assert.match(await ui.spawn(["/usr/libexec/cockpit-twinsite/uploads", "receive", "a.iso", "1"]), /Permission denied/);
     assert.match(await ui.spawn(["/usr/bin/twinsite", "vm", "stop", "db", "--yes"]), /permission denied: run twinsite as root/);
     assert.ok(isUnchanged());
 });

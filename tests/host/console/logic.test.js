@@ -7,6 +7,8 @@ import { argumentsOf, initialValues } from "../../../console/src/changes/change.
 import * as hardware from "../../../console/src/changes/hardware.js";
 import * as hosts from "../../../console/src/changes/hosts.js";
 import * as protection from "../../../console/src/changes/protection.js";
+import { incidentsOf } from "../../../console/src/changes/recovery.js";
+import { bulkChanges } from "../../../console/src/changes/selection.js";
 import * as storage from "../../../console/src/changes/storage.js";
 import * as vms from "../../../console/src/changes/vms.js";
 import { commandLine, size } from "../../../console/src/ui/format.js";
@@ -15,6 +17,12 @@ import { ratesBetween } from "../../../console/src/vm/rates.js";
 
 const nodes = ["rz1", "rz2", "rz2"].map((site, id) => ({ name: `host${id}`, id, site, roles: ["compute"] }));
 const status = { sites: ["rz1", "rz2"], node: "host0", nodes };
+
+const lostSite = (quorate, ...codes) => ({
+    ...status, quorate, witness: "",
+    nodes: nodes.map(host => ({ ...host, state: host.site === "rz2" ? "OFFLINE" : "online" })),
+    findings: ["site-down", ...codes].map(code => ({ code, where: code === "site-down" ? "rz2" : "mirror_red", problem: "" })),
+});
 
 function allChanges() {
     const vm = { name: "db", home: "rz1", site: "rz1" };
@@ -28,7 +36,9 @@ function allChanges() {
         protection.takeSnapshot(vm), protection.rollBack(vm, snapshot), protection.deleteSnapshot(snapshot),
         protection.backUp(vm, "/nonexistent"), protection.restore(vm, "/nonexistent", { backup: 1, disks: [{ name: "red/db" }] }),
         storage.addLun(status), storage.addVolume({ name: "red" }), storage.growVolume("red/db", 1),
-        storage.addDatastore(status),
+        storage.addDatastore(status), ...bulkChanges(["db", "web"]),
+        protection.restoreAsNew("db", "/nonexistent", { backup: 1 }),
+        ...incidentsOf(lostSite(false, "mirror-split-brain")).map(incident => incident.change),
         storage.removeVolume({ name: "red/db", lun: "red" }), storage.removeVolume({ name: "red", lun: "red" }),
     ];
 }
@@ -36,8 +46,8 @@ function allChanges() {
 test("twinsite accepts every field of every change, and gets as far as reading the topology", () => {
     const sample = ({ choices, option = "" }) => choices?.at(-1)[0] ?? (/memory|size|bandwidth|disk/.test(option) ? "4G" : "2");
     const withoutAlternatives = allChanges().filter(change => change.fields?.some(field => field.replaces)).map(change => {
-        const { option } = change.fields.find(field => field.replaces);
-        return { ...change, fields: change.fields.filter(field => field.option !== option) };
+        const options = change.fields.filter(field => field.replaces).map(field => field.option);
+        return { ...change, fields: change.fields.filter(field => !options.includes(field.option)) };
     });
     for (const change of [...allChanges(), ...withoutAlternatives]) {
         const values = initialValues(change).map((value, index) => value || sample(change.fields[index]));
@@ -45,6 +55,14 @@ test("twinsite accepts every field of every change, and gets as far as reading t
         const { stderr } = spawnSync(process.env.TWINSITE, args, { encoding: "utf8" });
         assert.match(stderr, /nonexistent\/topology.json/, `${commandLine(args)}: ${stderr}`);
     }
+});
+
+test("a failover is offered only while the cluster waits for it", () => {
+    const offered = (...args) => incidentsOf(lostSite(...args)).map(({ title, change }) => [title, change?.args[1]]);
+    assert.deepEqual(offered(false), [["Site rz2 is unreachable", "--without=host1,host2"]]);
+    assert.deepEqual(offered(true, "cluster-waits"), offered(false));
+    assert.deepEqual(offered(true), [["Site rz2 is down", undefined]]);
+    assert.deepEqual(offered(true, "mirror-split-brain")[1], ["LUN red has a split brain", "red"]);
 });
 
 test("a shell reads the equivalent command as the same arguments", () => {
