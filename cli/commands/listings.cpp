@@ -197,7 +197,7 @@ Result<Exit> print_vm_listing(Context& context, bool guests) {
                           {"HOME", "home"},
                           {"MEMORY", "memory_mib"},
                           {"CPUS", "cpus"}},
-                         {{"USED MEMORY", "used_memory_mib"},
+                         {{"RESIDENT", "used_memory_mib"},
                           {"USED CPUS", "used_cpus"},
                           {"ADDRESSES", "addresses"},
                           {"TAGS", "tags"},

@@ -47,7 +47,10 @@ export const restart = vm => vmCommand(vm, "Restart", "restart");
 /** @param {Vm} vm */
 export const powerOff = vm => ({ ...vmCommand(vm, "Power off", "stop", "--force"), destructive: true });
 /** @param {Vm} vm */
-export const removeVm = vm => ({ ...vmCommand(vm, "Remove", "remove", `--confirm=${vm.name}`), destructive: true });
+export const removeVm = vm => ({
+    ...vmCommand(vm, "Remove", "remove", `--confirm=${vm.name}`), destructive: true,
+    fields: [{ label: "Also delete its disks and snapshots", option: "--delete-data", flag: true }],
+});
 
 /** @param {Vm} vm @returns {Change} */
 export const clone = ({ name }) => ({

@@ -75,6 +75,7 @@ interface HistoryEvent { time_ms: number; node: string; kind: string; text: stri
 interface Plan {
     steps?: { node: string; step: string; destructive: boolean; would: string[]; state: string }[];
     plan?: string; effects?: { text: string; risk: boolean }[]; details?: string[]; error?: { code: string; message: string };
+    luns?: { lun?: string; loss?: string }[];
     messages?: string[]; warnings?: string[]; findings?: Finding[];
     preflight?: { node: string; subject: string; verdict: string; text: string }[];
 }

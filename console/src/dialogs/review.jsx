@@ -16,14 +16,16 @@ function PlanDetails({ plan }) {
     const { steps = [], messages = [], warnings = [], preflight = [], effects = [], details = [], findings } = plan;
     const checks = preflight.filter(check => check.verdict !== "ok").map(check => `${check.node}: ${check.text}`);
     const [risks, others] = [true, false].map(risk => effects.filter(effect => effect.risk === risk).map(effect => effect.text));
+    const losses = (plan.luns ?? []).filter(lun => lun.loss).map(lun => `LUN ${lun.lun}: ${lun.loss}`);
     const folded = new Set(details);
     const notes = messages.filter(text => !folded.has(text));
     return (
         <>
             {[...warnings, ...checks].map((text, index) => <Alert key={index} tone="warning" title={text} />)}
+            {losses.length > 0 && <Alert tone="warning" title="Data that would be lost">{losses.join("\n")}</Alert>}
             {risks.length > 0 && <Alert tone="warning" title="Interruptions and lost redundancy">{risks.join("\n")}</Alert>}
             <Findings findings={findings} />
-            {notes.length > 0 && <pre tabIndex={0}>{notes.join("\n")}</pre>}
+            {notes.length > 0 && <pre className="whole">{notes.join("\n")}</pre>}
             {others.length > 0 &&
                 <div role="group" aria-label="Effects">
                     <Truncated limit={8}>{others.map((text, index) => <p key={index}>{text}</p>)}</Truncated>

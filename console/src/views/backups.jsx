@@ -32,7 +32,8 @@ function Store({ status }) {
                     actions={row => vmOf(row) && (
                         <>
                             <ChangeButton change={testRestore(vmOf(row), store, row)} />
-                            <ChangeButton change={(isDeleted(row) ? restoreDeleted : restoreAsNew)(vmOf(row), store, row)} />
+                            <ChangeButton change={restoreAsNew(vmOf(row), store, row)} />
+                            {isDeleted(row) && <ChangeButton change={restoreDeleted(vmOf(row), store, row)} />}
                         </>
                     )} />}
         </>

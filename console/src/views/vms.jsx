@@ -14,7 +14,7 @@ import { VmPage } from "../vm/page.jsx";
 /** @typedef {Vm & {guest?: Guest}} Row */
 
 /** @param {string | number} total @param {string | false} used */
-const withUse = (total, used) => <>{total}{used && <small className="below">{used} used</small>}</>;
+const withUse = (total, used) => <>{total}{used && <small className="below">{used}</small>}</>;
 
 /** @type {import("../ui/table.jsx").Column<Row>[]} */
 const COLUMNS = [
@@ -24,9 +24,10 @@ const COLUMNS = [
     { title: "Home site", value: vm => vm.home },
     { title: "Addresses", value: vm => vm.guest?.addresses?.join(" ") },
     { title: "CPUs", value: vm => vm.cpus,
-        cell: ({ cpus, guest }) => withUse(cpus ?? NONE, guest?.used_cpus != null && guest.used_cpus.toFixed(2)) },
+        cell: ({ cpus, guest }) => withUse(cpus ?? NONE, guest?.used_cpus != null && `${guest.used_cpus.toFixed(2)} used`) },
     { title: "Memory", value: vm => vm.memory_mib,
-        cell: ({ memory_mib: mib, guest }) => withUse(size(mib), guest?.used_memory_mib != null && size(guest.used_memory_mib)) },
+        cell: ({ memory_mib: mib, guest }) =>
+            withUse(size(mib), guest?.used_memory_mib != null && `${size(guest.used_memory_mib)} resident`) },
     { title: "Storage", value: vm => vm.volumes.join(", ") },
     { title: "Tags", value: vm => vm.tags?.join(", ") },
 ];

@@ -82,14 +82,19 @@ async function refuseViewer(ui, browser) {
     await runningOn(ui);
 }
 
+async function openBackups(ui) {
+    await ui.open("VMs", VM);
+    await ui.labelled("VM").getByRole("link", { name: "Backups" }).click();
+    await ui.frame.getByLabel("Location").fill("/var/backups");
+}
+
 async function protect(ui) {
     await ui.open("VMs", VM, "Snapshots");
     await ui.change("Take snapshot", { values: { "Snapshot name": "first" } });
     await ui.sees("Good", ui.row("first"));
     await ui.screenshot("lab-snapshots");
     await ui.change("Delete", { name: "first" });
-    await ui.open("Backups");
-    await ui.frame.getByLabel("Location").fill("/var/backups");
+    await openBackups(ui);
     await ui.change("Back up", { values: {} });
     await ui.button("Restore").waitFor();
     await ui.screenshot("lab-backups");
@@ -126,11 +131,10 @@ async function cutPower(ui) {
 }
 
 async function restoreAndRemove(ui) {
-    await ui.open("VMs", VM, "Backups");
-    await ui.frame.getByLabel("Location").fill("/var/backups");
+    await openBackups(ui);
     await ui.change("Power off", { name: VM });
     await ui.change("Restore", { values: {}, name: VM });
-    await ui.change("Remove", { name: VM });
+    await ui.change("Remove", { values: {}, name: VM });
     await ui.sees(`There is no VM "${VM}"`);
     await ui.open("Storage");
     await ui.labelled("Used space").first().waitFor();
@@ -139,6 +143,8 @@ async function restoreAndRemove(ui) {
 }
 
 async function restoreDeleted(ui) {
+    await ui.open("Storage");
+    await ui.change("Remove", { scope: ui.row(`rz2/${VM}`), values: { "Also delete its data": true }, name: `rz2/${VM}` });
     await ui.open("Backups");
     await ui.frame.getByLabel("Location").fill("/var/backups");
     await ui.button("List backups").click();
@@ -162,7 +168,7 @@ async function clone(ui) {
 /** Only guests with an agent have addresses, such as the quick start's in a lab that is reused. */
 async function findByAddress(ui) {
     await ui.open("VMs");
-    await ui.sees(/MiB used/, ui.row(VM));
+    await ui.sees(/MiB resident/, ui.row(VM));
     const { vms } = JSON.parse(lab("exec", "rz1-a", "twinsite --json vm list --guests"));
     for (const { name, addresses } of vms.filter(vm => vm.addresses?.length)) {
         await ui.labelled("Search VMs").fill(addresses[0]);

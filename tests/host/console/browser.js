@@ -79,7 +79,9 @@ export class Console {
                 continue;
             }
             const input = this.labelled(label, this.dialog);
-            await (await input.evaluate(element => element.tagName) === "SELECT" ? input.selectOption(value) : input.fill(value));
+            if (value === true) await input.check();
+            else if (await input.evaluate(element => element.tagName) === "SELECT") await input.selectOption(value);
+            else await input.fill(value);
         }
         if (values) await this.button("Review").click();
         const command = await this.dialog.locator(".command").innerText();

@@ -284,11 +284,11 @@ TEST(Layering, operations_use_only_their_environment) {
 }
 
 /// Operations are combined by joining plans, never by running one command from another.
-TEST(Layering, only_main_calls_the_runner) {
+TEST(Layering, one_place_calls_the_runner) {
     EXPECT_EQ(
         occurrences({"cli", "lib/operations"}, {"operations::run(", " run(env", " run(context.env",
                                                 "Exit run_", "Exit> run_"}),
-        std::vector<std::string>{"cli/main.cpp: operations::run("});
+        std::vector<std::string>{"cli/frontend/confirmation.cpp: operations::run("});
 }
 
 TEST(Layering, each_tool_has_one_adapter) {
