@@ -3,7 +3,7 @@
 include(CMakePackageConfigHelpers)
 
 set(TWINSITE_PC_REQUIRES fmt uuid libxml-2.0 libvirt libnl-3.0 nettle gnutls netsnmp pacemaker-cib pacemaker-lrmd
-                         glib-2.0 libcmap libvotequorum libcorosync_common)
+                         glib-2.0 libcmap libvotequorum libcorosync_common libzip)
 list(JOIN TWINSITE_PC_REQUIRES " " TWINSITE_PC_REQUIRES)
 
 add_library(twinsite_archive STATIC)

@@ -121,7 +121,7 @@ def run(name: str) -> None:
 
 
 def cancel(name: str) -> None:
-    task = next((task for task in recent_tasks() if task["id"] == name), {})
+    task: Task = next((each for each in recent_tasks() if each["id"] == name), {})
     if task.get("state") != "running" or "pid" not in task:
         raise ValueError("the task is not running")
     os.kill(task["pid"], signal.SIGUSR1)

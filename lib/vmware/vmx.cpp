@@ -171,8 +171,8 @@ Result<Nic> vmx_nic(const VmxSettings& vmx, const std::string& device) {
     }
     const std::string manual = vmx.text(device + ".address");
     const bool is_static = to_lower(vmx.text(device + ".addresstype", "static")) == "static";
-    nic.mac = TRY(canonical_mac(
-        is_static && !manual.empty() ? manual : vmx.text(device + ".generatedaddress", manual)));
+    const std::string generated = vmx.text(device + ".generatedaddress", manual);
+    nic.mac = TRY(canonical_mac(is_static && !manual.empty() ? manual : generated));
     nic.connected = TRY(vmx.flag(device + ".startconnected", true));
     return nic;
 }

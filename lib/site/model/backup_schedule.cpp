@@ -41,11 +41,12 @@ std::optional<Finding> check_restore_test(const Topology& topology, const Vm& vm
         now - last <= topology.backup.test.every_days * backup_day_s * 3 / 2) {
         return {};
     }
-    return backup_finding("restore-test-overdue", last == 0 ? Severity::notice : Severity::warning,
+    const bool never = last == 0;
+    return backup_finding("restore-test-overdue", never ? Severity::notice : Severity::warning,
                           vm_id(vm.name),
-                          last == 0 ? fmt::format("{} has had no test restore yet", vm.name)
-                                    : fmt::format("the last test restore of {} was {} days ago",
-                                                  vm.name, (now - last) / backup_day_s));
+                          never ? fmt::format("{} has had no test restore yet", vm.name)
+                                : fmt::format("the last test restore of {} was {} days ago",
+                                              vm.name, (now - last) / backup_day_s));
 }
 
 } // namespace
@@ -183,12 +184,13 @@ std::vector<Finding> check_backup_safeguards(const Topology& topology, const Xml
         }
         const std::int64_t copied = time_in(facts, offsite_fact(vm.name));
         if (is_copied_offsite(topology, vm) && now - copied > limit) {
+            const bool never = copied == 0;
             findings.push_back(backup_finding(
-                "offsite-copy-overdue", copied == 0 ? Severity::notice : Severity::warning,
+                "offsite-copy-overdue", never ? Severity::notice : Severity::warning,
                 vm_id(vm.name),
-                copied == 0 ? fmt::format("{} has no off-site copy yet", vm.name)
-                            : fmt::format("the newest off-site backup of {} is {} hours old",
-                                          vm.name, (now - copied) / backup_hour_s)));
+                never ? fmt::format("{} has no off-site copy yet", vm.name)
+                      : fmt::format("the newest off-site backup of {} is {} hours old", vm.name,
+                                    (now - copied) / backup_hour_s)));
         }
     }
     return findings;

@@ -232,7 +232,8 @@ async function splitBrain(ui) {
     await runningOn(ui, "rz2");
     lab("exec", "rz1-a", "timeout 200 sh -c 'until drbdadm role rz2 | grep Secondary/Primary; do sleep 1; done'");
     lab("exec", "rz1-a", `drbdadm disconnect rz2 && ${fencing("dont-care")} && drbdadm primary --force rz2 &&
-        dd if=/dev/urandom of=${devices.at(-1)} bs=1M count=2 seek=8 oflag=direct && drbdadm secondary rz2 && drbdadm adjust rz2`);
+        dd if=/dev/urandom of=${devices.at(-1)} bs=1M count=2 seek=8 oflag=direct &&
+        drbdadm secondary rz2 && drbdadm adjust rz2`);
     await ui.open("Overview");
     const scope = ui.labelled("LUN rz2 has a split brain");
     await scope.waitFor();

@@ -8,6 +8,7 @@ import itertools
 import json
 import os
 import pty
+import re
 import shutil
 import subprocess
 import unittest
@@ -152,7 +153,7 @@ class Confirmation(unittest.TestCase):
             self.assertEqual(document("vm", "tag", "rot", "--add", bad, "--yes")["exit"], 2, bad)
 
     def test_a_value_that_would_corrupt_the_cib_is_refused(self):
-        topology = json.loads(Path("/files/topology.json").read_text())
+        topology = json.loads(re.sub(r"(?m)^\s*//.*", "", Path("/files/topology.json").read_text()))
         topology["vms"]["rot"]["config"] = "/etc/twinsite/vm/büro&co.xml"
         Path("/files/other.json").write_text(json.dumps(topology))
         done = subprocess.run(["twinsite", "--topology", "/files/other.json", "apply", "--yes", "--allow-restarts"],
@@ -170,10 +171,10 @@ class Confirmation(unittest.TestCase):
 
     def test_printed_sizes_are_accepted(self):
         for size, mib in (("4 TiB", 4 << 20), ("1.5T", 3 << 19), ("2.25 TiB", 9 << 18)):
-            result = document("volume", "grow", "red/rot", "--size", size, "--dry-run")
+            result = document("lun", "grow", "blue", "--size", size, "--dry-run")
             self.assertIn(f" {mib} MiB", json.dumps(result))
         for size in ("1.2.3G", ".G", "0.0G", "1.5", "1e3G"):
-            self.assertIn("--size: ", text("volume", "grow", "red/rot", "--size", size).stderr)
+            self.assertIn("--size: ", text("lun", "grow", "blue", "--size", size).stderr)
 
     def test_the_listings_are_documents(self):
         for words in (["lun", "list"], ["volume", "list"], ["node", "list"], ["network", "list"], ["status"], ["check"]):

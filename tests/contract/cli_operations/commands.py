@@ -27,6 +27,7 @@ CROWD = f"""jq '.vms["rot", "rosa"] += {{host: "rz1-a", memory_mib: 100}}' {TOPO
 DISK = """echo "<domain><name>rot</name><devices><disk type='network' device='disk'><target dev='vda'/>
     <source protocol='iscsi' name='iqn.2026-11.com.example:red/0'><host name='10.77.2.101'/></source>
     </disk></devices></domain>" >/etc/twinsite/vm/rot.xml"""
+NO_LINKS = "mv /programs/ip /tmp/ip; printf '#!/bin/sh\\necho []\\n' >/programs/ip; chmod +x /programs/ip"
 ROWS = [
     Row("drain", "node rz1-b"),
     Row("undrain", "node rz1-b --wait 5"),
@@ -43,8 +44,9 @@ ROWS = [
     Row("sync", setup=CROWD),
     Row("apply"),
     Row("balance", "--min-hours 0", setup=LOAD),
-    Row("network add", "dmz --bridge absent0 --vlan 20", error="the hosts are not ready"),
-    Row("network remove", "dmz", error="there is no network"),
+    Row("network add", "dmz --bridge absent0 --vlan 20", error="the hosts are not ready", setup=NO_LINKS),
+    Row("network remove", "dmz", error="there is no network", setup="mv /tmp/ip /programs/ip"),
+    Row("vm tag", "rot --add test", proof="grep -q twinsite-tags /cib.xml"),
     Row("vm remove", "cyan --confirm cyan"),
     Row("vm add", "new --config /missing.xml --lun blue", error="missing.xml"),
     Row("vm fix", "rot", setup=DISK),

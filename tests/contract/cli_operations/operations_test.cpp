@@ -210,14 +210,13 @@ grep -rl '\*\*\*\*'
 }
 
 TEST_F(Operations, usage_errors_are_json_and_a_full_log_does_not_abort) {
-    EXPECT_EQ(
-        succeeds(R"sh(
+    EXPECT_EQ(succeeds(R"sh(
 twinsite drain node --output json | jq -r .error.message
 twinsite lun grow blue --size 40 --json | jq -r .error.message | cut -d , -f 1
 twinsite volume add red/data --size-mib 0100 --yes >/dev/full 2>/dev/full || echo "exit: $?"
 jq .luns.red.volumes.data.size_mib /nodes/rz2-a/twinsite/topology.json
 )sh"),
-        "NAME is required\n--size: expected a positive whole number with a unit\nexit: 2\n100\n");
+              "NAME is required\n--size: expected a positive number with a unit\nexit: 2\n100\n");
 }
 
 } // namespace

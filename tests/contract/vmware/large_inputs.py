@@ -16,7 +16,8 @@ HEADER = "<row>" + "".join(f'<c t="s"><v>{number}</v></c>' for number in range(l
 
 
 def row(number, rest=""):
-    return (f'<row r="{number}"><c r="A{number}" t="inlineStr"><is><r><t>vm</t></r><r><t>{number}</t></r><rPh><t>x</t></rPh></is></c>'
+    return (f'<row r="{number}"><c r="A{number}" t="inlineStr"><is><r><t>vm</t></r><r><t>{number}</t></r>'
+            '<rPh><t>x</t></rPh></is></c>'
             '<c t="str"><f>A1</f><v>poweredOn</v></c><c t="b"><v>0</v></c><c><v>2</v></c><c><v>1.024E3</v></c>'
             f"<c><v>4.096</v></c>{rest}</row>")
 
@@ -33,7 +34,8 @@ class LargeInputs(unittest.TestCase):
     def workbook(self, rows, strings="", prolog=""):
         with zipfile.ZipFile(self.file, "w", zipfile.ZIP_DEFLATED, compresslevel=1) as book:
             book.writestr("_rels/.rels", relationships(officeDocument="xl/workbook.xml"))
-            book.writestr("xl/workbook.xml", '<workbook xmlns:r="r"><sheet name="vCPU" r:id="a"/><sheet name="tabvInfo" r:id="b"/>'
+            book.writestr("xl/workbook.xml", '<workbook xmlns:r="r"><sheet name="vCPU" r:id="a"/>'
+                          '<sheet name="tabvInfo" r:id="b"/>'
                                              "</workbook>")
             book.writestr("xl/_rels/workbook.xml.rels", relationships(b="/xl/s.xml", sharedStrings="t.xml"))
             book.writestr("xl/t.xml", "<sst>" + "".join(f"<si><t>{title}</t></si>" for title in TITLES) + strings + "</sst>")

@@ -142,11 +142,11 @@ test("a plan that has changed since its review does not run", async () => {
     await ui.review("Drain", { scope: ui.row("rz1-b"), values: {} });
     inRoot("twinsite drain node rz1-a --yes");
     settle();
-    const before = inRoot("cat cib.xml");
+    const drained = inRoot("cat cib.xml");
     await ui.button("Drain", ui.dialog).click();
     await ui.button("Review the new plan").click();
     await ui.sees("the remaining nodes lose quorum", ui.dialog);
-    assert.equal(inRoot("cat cib.xml"), before);
+    assert.equal(inRoot("cat cib.xml"), drained);
     await ui.button("Cancel").click();
 });
 

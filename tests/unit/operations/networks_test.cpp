@@ -17,6 +17,7 @@ TEST(NetworkProbe, names_the_host_that_is_apart_and_never_passes_a_silent_one) {
     topology.networks = {{"dmz", "br0", "", 20}};
     topology.nodes.push_back(topology.nodes.back());
     topology.nodes.back().name = "h3";
+    fake.nodes.on_request = nullptr;
     std::vector<std::string> left_out;
     const auto problems = [&](std::map<std::string, std::string> replies) {
         fake.nodes.on_program = [&](const std::string& node, const deploy::Program&) {

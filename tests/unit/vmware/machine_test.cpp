@@ -42,7 +42,7 @@ TEST(VmwareMachine, ovf_and_vmx_describe_the_same_hardware) {
     const std::string expected = "32 MiB, 2/2, bios; system.vmdk; data 1.vmdk ide; "
                                  "VM Network 00:50:56:aa:00:01; Backup 00:50:56:00:00:02 down;";
     EXPECT_EQ(described(ovf_with({})), expected);
-    EXPECT_EQ(described(vmx_with("")), expected);
+    EXPECT_EQ(described(vmx_with("")), expected + "the CD image installer.iso");
     EXPECT_EQ(ovf_with({}).value().disks.at(0).bytes, 16 << 20);
     EXPECT_EQ(ovf_with({}).value().disks.at(1).bytes, 8 << 20);
 }

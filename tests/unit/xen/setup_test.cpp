@@ -42,6 +42,9 @@ protected:
             if (program.argv.front() == "test") {
                 return process::Output{node == without_loader ? 1 : 0, "", ""};
             }
+            if (program.argv.front() == "ip") {
+                return process::Output{0, "[]", ""};
+            }
             EXPECT_THAT(program.argv, ::testing::Contains("xen:///system"));
             const auto offer = [](const std::string& type) {
                 return "<guest><os_type>" + type + "</os_type><arch name='x86_64'/></guest>";
