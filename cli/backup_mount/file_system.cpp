@@ -173,7 +173,7 @@ Status serve_images(const std::string& directory, const std::vector<Image>& imag
 
 Result<std::shared_ptr<void>> share_images(const std::string& directory,
                                            const std::vector<Image>& images) {
-    const auto files = std::make_shared<FileSystem>(Mount{images, [](const Error&) {}, true});
+    auto files = std::make_shared<FileSystem>(Mount{images, [](const Error&) {}, true});
     TRY(files->mount(directory));
     files->serve_in_background();
     return files;

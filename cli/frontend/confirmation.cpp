@@ -38,9 +38,9 @@ std::string short_digest(const std::vector<std::string>& lines) {
 /// Those predict again in the step that changes the CIB, and refuse to interrupt anything there.
 std::string digest_of(const Plan& plan, PlanRemarks remarks) {
     constexpr std::size_t digits_of_a_date = 8;
-    std::vector<std::string> lines;
-    for (const std::string& warning : remarks.warnings) {
-        lines.push_back(without_numbers(warning, 1));
+    std::vector<std::string> lines = std::move(remarks.warnings);
+    for (std::string& warning : lines) {
+        warning = without_numbers(warning, 1);
     }
     std::ranges::sort(lines); // the nodes are asked in parallel
     for (const operations::Step& step : plan.steps) {

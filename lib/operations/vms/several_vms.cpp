@@ -102,7 +102,7 @@ Result<Locks> locks(Environment& env, const SeveralVmsRequest& request) {
             each.name = name;
             return locks(env, each);
         };
-        const Locks its = TRY(std::visit(locks_of, request.each));
+        Locks its = TRY(std::visit(locks_of, request.each));
         if (names.size() == 1) {
             return its;
         }
