@@ -24,6 +24,7 @@
  * @property {string[]} args
  * @property {string} [subject] the name that confirms a destructive plan; by default, the value of the first field
  * @property {boolean} [destructive] asks for the name even if no step is marked as destructive
+ * @property {boolean} [overrides] takes over from a pending command, which a preview cannot see; runs whatever its plan is
  * @property {Field[]} [fields]
  * @property {string[]} [checks] what the user must verify before confirming
  */

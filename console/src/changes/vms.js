@@ -45,7 +45,7 @@ export const shutDown = vm => vmCommand(vm, "Shut down", "stop");
 /** @param {Vm} vm */
 export const restart = vm => vmCommand(vm, "Restart", "restart");
 /** @param {Vm} vm */
-export const powerOff = vm => ({ ...vmCommand(vm, "Power off", "stop", "--force"), destructive: true });
+export const powerOff = vm => ({ ...vmCommand(vm, "Power off", "stop", "--force"), destructive: true, overrides: true });
 /** @param {Vm} vm */
 export const removeVm = vm => ({
     ...vmCommand(vm, "Remove", "remove", `--confirm=${vm.name}`), destructive: true,

@@ -80,7 +80,8 @@ export function Review({ change, onPlan, onStarted, onBack, onClose }) {
         event.preventDefault();
         if (!ready) return;
         setLaunch({ busy: true, error: "" });
-        const { id, error = "" } = await startTask(change.title, [...args, `--expect-plan=${plan.data?.plan}`]);
+        const binding = change.overrides ? [] : [`--expect-plan=${plan.data?.plan}`];
+        const { id, error = "" } = await startTask(change.title, [...args, ...binding]);
         if (id) onStarted(id);
         else setLaunch({ busy: false, error });
     }
