@@ -42,6 +42,8 @@ bool LinkHistory::take(std::string_view line, TimePoint now) {
     const State before = link_;
     if (words[0] == "destroy" && words[1] == "connection") {
         connections_.erase(std::string(value_of(words, "conn-name:")));
+    } else if (words[0] == "destroy" && words[1] == "device") {
+        forget_volume(std::string(value_of(words, "volume:")));
     } else if (words[1] == "connection") {
         take_connection(connection_of(words), words, now);
     } else if (const auto role = value_of(words, "role:");
@@ -55,6 +57,15 @@ bool LinkHistory::take(std::string_view line, TimePoint now) {
     move_to(worst_link());
     compare();
     return link_ != before;
+}
+
+/// A volume that is removed was detached before, which is no loss of a disk.
+void LinkHistory::forget_volume(const std::string& volume) {
+    disks_.erase(volume);
+    for (auto& [name, connection] : connections_) {
+        connection.disks.erase(volume);
+        connection.replications.erase(volume);
+    }
 }
 
 LinkHistory::Connection& LinkHistory::connection_of(const std::vector<std::string>& words) {

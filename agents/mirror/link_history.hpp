@@ -73,6 +73,7 @@ private:
         [[nodiscard]] Disk worst_disk() const;
     };
 
+    void forget_volume(const std::string& volume);
     Connection& connection_of(const std::vector<std::string>& words);
     void take_connection(Connection& connection, const std::vector<std::string>& words,
                          TimePoint now);

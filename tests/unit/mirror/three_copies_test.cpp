@@ -96,6 +96,40 @@ TEST(ThreeCopies, only_the_promoted_peer_owes_what_is_marked) {
     EXPECT_EQ(unsent_kib(seen), 4U);
 }
 
+TEST(RemovedVolume, does_not_count_as_a_lost_disk) {
+    for (const auto& peers : std::vector<std::vector<std::string>>{{"a"}, {"a", "b"}}) {
+        LinkHistory link("red");
+        const auto event = [&](std::string_view kind, std::string_view rest) {
+            link.take(fmt::format("{} name:red {}", kind, rest), {});
+        };
+        const auto for_each_peer = [&](std::string_view kind, std::string_view rest) {
+            for (const std::string& peer : peers) {
+                event(kind, fmt::format("conn-name:{} {}", peer, rest));
+            }
+        };
+        for_each_peer("exists connection", "connection:Connected role:Secondary");
+        for (const std::string volume : {"volume:0", "volume:1"}) {
+            event("exists device", volume + " disk:UpToDate");
+            for_each_peer("exists peer-device",
+                          volume + " replication:Established peer-disk:UpToDate");
+        }
+        for_each_peer("change peer-device", "volume:1 peer-disk:Diskless");
+        event("change device", "volume:1 disk:Diskless");
+        for_each_peer("change peer-device", "volume:1 replication:Off");
+        for_each_peer("destroy peer-device", "volume:1");
+        event("destroy device", "volume:1");
+        EXPECT_EQ(link.peer_disk(), Disk::up_to_date);
+
+        for_each_peer("change connection", "connection:NetworkFailure");
+        EXPECT_TRUE(link.is_left_up_to_date());
+        for_each_peer("change connection", "connection:Connected");
+        EXPECT_TRUE(link.was_alike());
+        PeerRecord record;
+        link.note_contacts(record, {}, 1);
+        EXPECT_EQ(record.contacts.size(), peers.size() == 1 ? 0U : 2U);
+    }
+}
+
 TEST(ThreeCopies, a_lost_peer_counts_as_promoted_until_another_one_is) {
     LinkHistory link("red");
     PeerRecord record;
