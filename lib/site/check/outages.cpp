@@ -415,7 +415,10 @@ bool reports_blocked_io(const FailedAction& action) {
     // Pacemaker stores only the text, and nodes may run an older release.
     constexpr auto phrases = std::to_array<std::string_view>(
         {"I/O SUSPENDED", "paused by an I/O error", "paused because there is no space",
-         "storage has been unreachable", "the guest has been disconnected from a disk"});
+         "storage has been unreachable", "the guest has been disconnected from a disk",
+         // Release 0.1.0:
+         "I/O STANDS STILL", "paused, because there is no space", "have not answered this host",
+         "no connection to one of its disks"});
     return action.degraded && std::ranges::any_of(phrases, [&](std::string_view phrase) {
                return action.reason.find(phrase) != std::string::npos;
            });

@@ -114,6 +114,19 @@ TEST_F(Assess, a_failed_secondary_is_no_outage) {
     expect_outage("lun-unavailable", "monitor failed on rz1-a");
 }
 
+TEST_F(Assess, an_outage_is_recognized_in_the_words_of_release_0_1_0) {
+    for (const char* reason :
+         {"its disks have not answered this host for 35 s: timed out",
+          "it has had no connection to one of its disks for 70 s, though they answer this host",
+          "paused, because there is no space left for its disk vda: make room there"}) {
+        degrade("vm_rot", "rz1-a", reason);
+        expect_outage("vm-io-blocked vm_rot", reason);
+    }
+    resource("vm_rot").failures.clear();
+    degrade("mirror_red", "rz1-a", "I/O STANDS STILL: the fence handler has not answered");
+    expect_outage("lun-unavailable", "I/O STANDS STILL");
+}
+
 TEST_F(Assess, a_degraded_vm_is_judged_by_its_reason) {
     degrade("vm_rot", "rz1-a", "storage has been unreachable from this host for 35 s");
     expect_outage("vm-io-blocked vm_rot", "unreachable");
