@@ -12,14 +12,31 @@ namespace twinsite::operations {
 
 namespace {
 
-/// Refuses what a shell would interpret, before a node is drained for it.
+/// Inside a word, as in s|old|new|, these characters are the program's own syntax.
+bool has_shell_syntax(const std::vector<std::string>& words) {
+    bool in_find_action = false; // it ends with ";"
+    for (const std::string& word : words) {
+        if (word == ";" && std::exchange(in_find_action, false)) {
+            continue;
+        }
+        in_find_action |= word.starts_with("-exec");
+        const char first = word[word.starts_with("2>") || word.starts_with("1>") ? 1 : 0];
+        if (std::string_view("|&;<>`$'\"").find(first) != std::string_view::npos ||
+            std::string_view(";`'\"").find(word.back()) != std::string_view::npos ||
+            word.find("&&") != std::string::npos) {
+            return true;
+        }
+    }
+    return !words.empty() && words.front().find('=') != std::string::npos;
+}
+
+/// Refuses what is meant for a shell, before a node is drained for it.
 Status check_plain_command(const std::string& command) {
     const auto words = split(command);
     if (words.empty() && !command.empty()) {
         return fail(ErrorKind::invalid_config, "--each needs a command");
     }
-    if (command.find_first_of("|&;<>`$'\"\n") != std::string::npos ||
-        (!words.empty() && words.front().find('=') != std::string::npos)) {
+    if (command.find('\n') != std::string::npos || has_shell_syntax(words)) {
         return fail(ErrorKind::invalid_config,
                     "--each runs one program without a shell, so operators, quotes and variables "
                     "do not work: put the commands in a script on each node, and pass its path");

@@ -264,6 +264,23 @@ TEST(ClusterOperations, maintain_drains_a_node_again_that_was_undrained_after_a_
     EXPECT_EQ(Json(model.boots).dump(), R"({"rz1-a":1,"rz2-a":1,"rz2-b":1})");
 }
 
+TEST(ClusterOperations, maintain_refuses_only_what_needs_a_shell) {
+    const auto error_of = [](const char* command) {
+        ClusterModel model;
+        return model.preview(make_operation("maintain", MaintainRequest{command}))
+            .error.value_or(Error())
+            .message;
+    };
+    for (const char* command : {"sed -i s|bookworm|trixie| FILE", "sed -i s/a$/b&/;s/c/d/ FILE",
+                                "find /tmp -name old -exec rm {} ;"}) {
+        EXPECT_EQ(error_of(command), "") << command;
+    }
+    for (const char* command : {"a && b", "a&&b", "a | b", "a; b", "a ; b", "a >log", "a 2>&1",
+                                "a $HOME", "a 'b c'", "a --b=\"c d\"", "A=1 b", "a\nb"}) {
+        EXPECT_THAT(error_of(command), HasSubstr("without a shell")) << command;
+    }
+}
+
 /// The LUN red takes ten seconds to leave rz1-a.
 struct DrainModel : ClusterModel {
     int seconds = 0;
