@@ -24,6 +24,7 @@ struct StatusFlags {
     bool watch = false;
     bool nodes = false;
     bool follow = false;
+    bool expect_home = false;
 };
 
 bool wants_page_or_metrics(const Context& context) {
@@ -43,6 +44,16 @@ void withdraw_status(const Context& context, const std::string& file, std::strin
         (context.output != "html" || !replace_file(file, site::failure_to_html(reason, now)))) {
         remove_file(file);
     }
+}
+
+/// Whatever the reason: drained nodes and disabled resources are only notices otherwise.
+bool is_all_at_home(const operations::StatusReport& status) {
+    const auto at_home = [](const auto& entry) { return entry.place == site::Place::home; };
+    return std::ranges::all_of(status.map.luns, at_home) &&
+           std::ranges::all_of(status.map.vms, at_home) &&
+           std::ranges::none_of(status.findings, [](const site::Finding& each) {
+               return each.code == "mirror-degraded" || each.code == "tiebreaker-missing";
+           });
 }
 
 Exit show_status(const Context& context, const StatusFlags& flags,
@@ -72,7 +83,8 @@ Exit show_status(const Context& context, const StatusFlags& flags,
         print_findings(context, status->findings);
         print_sentences(status->not_compared);
     }
-    return exit_for(status->findings);
+    return flags.expect_home && !is_all_at_home(*status) ? Exit::findings
+                                                         : exit_for(status->findings);
 }
 
 Result<Exit> status_action(Context& context, const StatusFlags& flags) {
@@ -118,6 +130,8 @@ void add_status_command(Command& root) {
                         .target = &flags.nodes,
                         .help = "Also compare the files and clocks of all nodes over ssh",
                         .excludes = {"--watch", "--follow"}},
+                       {"--expect-home", &flags.expect_home,
+                        "Exit with 1 unless all LUNs and VMs run at home, with all replicas"},
                        {.names = "--write",
                         .target = &flags.file,
                         .help = "Write the HTML page or the metrics to this file atomically",

@@ -40,6 +40,15 @@ TEST_F(StatusVerdict, a_site_in_standby) {
         "0 lun-away-from-home mirror-degraded node-standby vm-away-from-home\n");
 }
 
+TEST_F(StatusVerdict, expect_home_fails_for_planned_absences_too) {
+    EXPECT_EQ(play(R"sh(
+home() { settle; settle; twinsite status --expect-home >/dev/null; echo $?; }
+home; role vm_rot Stopped; home; role vm_rot Started; home
+crm_attribute -N rz1-a -n standby -v on; crm_attribute -N rz1-b -n standby -v on; home
+)sh"),
+              "0\n1\n0\n1\n");
+}
+
 TEST_F(StatusVerdict, a_degraded_monitor_its_recovery_and_maintenance) {
     EXPECT_EQ(play("inject vm_rot_monitor_10000@rz1-a=190; verdict\n"
                    "inject vm_rot_monitor_10000@rz1-a=0; verdict\n"
