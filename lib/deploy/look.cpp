@@ -338,6 +338,15 @@ std::map<std::string, std::string> look_for_programs(process::CommandRunner& run
             versions[program.name] = version_in(*said);
         }
     }
+    versions["loaded DRBD"] = version_in(read_file("/sys/module/drbd/version").value_or(""));
+    constexpr std::string_view key = "DRBDADM_VERSION=";
+    const auto tools = runner.run({drbdadm::command({"--version"}), {}, {}},
+                                  Deadline::after(clock, storage_timeout));
+    if (const auto at = tools ? tools->out.find(key) : std::string::npos; at != std::string::npos) {
+        versions["drbd-utils"] = version_in(tools->out.substr(at + key.size()));
+    } else if (!tools && tools.error().kind == ErrorKind::not_installed) {
+        versions["drbd-utils"] = "";
+    }
     if (const auto qemu = run_emulator({"--version"}, runner, clock); qemu && qemu->ok()) {
         versions["QEMU"] = version_in(qemu->out);
     }

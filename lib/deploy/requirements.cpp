@@ -26,6 +26,7 @@ public:
         const std::string subject = "LUN " + lun.name;
         if (lun.has_member(node_.name)) {
             drbd_version(subject, lun.mirror.drbd);
+            drbd_tools(subject, lun.mirror.drbd);
         }
         if (!lun.has_replica_on(node_.name) || !site::capabilities_of(lun).iscsi) {
             return;
@@ -92,10 +93,40 @@ private:
         }
     }
 
+    [[nodiscard]] std::string version_of(const std::string& program) const {
+        const auto found = report_.versions.find(program);
+        return found == report_.versions.end() ? "" : found->second;
+    }
+
+    /// Earlier releases do not report them.
+    void drbd_tools(const std::string& subject, const std::string& wanted) {
+        const std::string version = version_of("drbd-utils");
+        const auto parts = split(version, ".");
+        const auto number = [&](std::size_t at) {
+            return at < parts.size() ? parse_integer(parts[at], 0, INT32_MAX).value_or(0) : 0;
+        };
+        if (version.empty() && report_.versions.contains("drbd-utils")) {
+            add(subject, Verdict::error, "drbdadm is missing: install the package drbd-utils");
+        } else if (!version.empty() && wanted == "9" &&
+                   (number(0) < 9 || (number(0) == 9 && number(1) < 22))) {
+            add(subject, Verdict::error,
+                fmt::format("drbd-utils {} is too old for DRBD 9: install drbd-utils 9.22 or later",
+                            version));
+        }
+    }
+
     void drbd_version(const std::string& subject, const std::string& wanted) {
-        const auto module = report_.versions.find("DRBD");
-        if (module == report_.versions.end() || module->second.empty() ||
-            module->second.starts_with(wanted + ".")) {
+        const auto fits = [&](const std::string& version) {
+            return version.empty() || version.starts_with(wanted + ".");
+        };
+        const std::string installed = version_of("DRBD");
+        if (fits(installed)) {
+            if (const std::string loaded = version_of("loaded DRBD"); !fits(loaded)) {
+                add(subject, Verdict::error,
+                    fmt::format("DRBD {} is loaded, but the topology specifies {}: reboot this "
+                                "node to load the installed module",
+                                loaded, wanted));
+            }
             return;
         }
         // During an upgrade to DRBD 9, a running node has the new module on disk only.
@@ -103,7 +134,7 @@ private:
         add(subject, upgrading ? Verdict::warning : Verdict::error,
             fmt::format("the topology specifies DRBD {}, but the installed module is {}: correct "
                         "\"drbd\", or install that version",
-                        wanted, module->second));
+                        wanted, installed));
     }
 
     bool knows_interfaces(const std::string& subject) {

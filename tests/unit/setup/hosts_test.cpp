@@ -204,6 +204,31 @@ TEST_F(HostSetup, each_host_is_checked_for_its_own_roles) {
                                     StartsWith("rz2-b QEMU has no iSCSI driver")));
 }
 
+TEST_F(HostSetup, drbd_9_needs_its_module_loaded_and_tools_that_know_it) {
+    topology.luns.resize(1);
+    topology.luns[0].mirror.drbd = "9";
+    const auto problems = [&](const char* loaded, const char* tools) {
+        reports.at("rz1-a").versions = {
+            {"DRBD", "9.3.3"}, {"loaded DRBD", loaded}, {"drbd-utils", tools}};
+        reports.at("rz2-a").versions.clear();
+        std::vector<std::string> all;
+        for (const Check& check : check_requirements(topology, reports, {})) {
+            all.push_back(check.verdict == Verdict::error ? check.node + ": " + check.text : "");
+        }
+        std::erase(all, "");
+        return all;
+    };
+    EXPECT_THAT(problems("9.3.3", "9.22.0"), ::testing::IsEmpty());
+    EXPECT_THAT(problems("", "9.100.1"), ::testing::IsEmpty());
+    EXPECT_THAT(
+        problems("8.4.11", "9.22.0"),
+        ElementsAre(AllOf(StartsWith("rz1-a: DRBD 8.4.11 is loaded"), HasSubstr("reboot"))));
+    for (const char* tools : {"8.9.10", "9.5.0"}) {
+        EXPECT_THAT(problems("9.3.3", tools), ElementsAre(HasSubstr("drbd-utils 9.22 or later")));
+    }
+    EXPECT_THAT(problems("9.3.3", ""), ElementsAre(HasSubstr("install the package drbd-utils")));
+}
+
 TEST_F(HostSetup, release_0_1_0_gets_no_topology_that_it_cannot_read) {
     reports.at("rz2-b").protocol = 1;
     EXPECT_TRUE(check_membership(topology, reports.at("rz2-b")));
