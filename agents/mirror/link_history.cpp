@@ -11,6 +11,7 @@ namespace twinsite::mirror {
 namespace {
 
 constexpr std::size_t most_remembered = 100;
+constexpr Milliseconds handshake_span{10'000};
 
 /// What follows KEY in the word that begins with it.
 std::string_view value_of(const std::vector<std::string>& words, std::string_view key) {
@@ -90,6 +91,13 @@ void LinkHistory::take_connection(Connection& connection, const std::vector<std:
         if (lost_.size() > most_remembered) {
             lost_.pop_front();
         }
+    }
+    if (up && connection.link == State::lost) {
+        connection.made = now;
+    }
+    if (!state.empty() && state != "StandAlone") {
+        connection.aborted = state == "Disconnecting" && connection.link == State::up &&
+                             connection.made && now - *connection.made < handshake_span;
     }
     if (!state.empty()) {
         connection.link = up ? State::up : State::lost;
@@ -194,6 +202,16 @@ void LinkHistory::compare() {
 bool LinkHistory::is_left_up_to_date() const {
     return link_ == State::lost && !promoted_ && !disks_.empty() &&
            std::ranges::all_of(disks_, [](const auto& disk) { return disk.second == "UpToDate"; });
+}
+
+std::vector<std::string> LinkHistory::aborted_peers() const {
+    std::vector<std::string> names;
+    for (const auto& [name, connection] : connections_) {
+        if (connection.aborted) {
+            names.push_back(name);
+        }
+    }
+    return names;
 }
 
 Role LinkHistory::peer_role() const {

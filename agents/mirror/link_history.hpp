@@ -7,11 +7,15 @@
 
 #include <deque>
 #include <map>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
 namespace twinsite::mirror {
+
+/// The note in which the link watcher lists LinkHistory::aborted_peers().
+inline constexpr std::string_view aborted_note = "aborted";
 
 class LinkHistory {
 public:
@@ -55,6 +59,10 @@ public:
     /// The link is lost, and this replica is unpromoted and up to date.
     [[nodiscard]] bool is_left_up_to_date() const;
 
+    /// The peers whose connection this side ended within seconds of making it, and has not tried
+    /// again. DRBD 9 does that if it fails to start a resync.
+    [[nodiscard]] std::vector<std::string> aborted_peers() const;
+
     /// Brings RECORD's contacts with each of several peers up to date. AT is NOW for people.
     void note_contacts(PeerRecord& record, TimePoint now, UnixTime at) const;
 
@@ -68,6 +76,8 @@ private:
         std::map<std::string, std::string> replications{};
         bool tiebreaker = false; ///< DRBD 9: a peer without a copy, whose link tells nothing
         bool alike = false;      ///< was_alike(), of this peer alone
+        std::optional<TimePoint> made{}; ///< unless it was up when the events began
+        bool aborted = false;
 
         [[nodiscard]] bool is_compared() const;
         [[nodiscard]] Disk worst_disk() const;

@@ -7,6 +7,7 @@
 #include <twinsite/attrd/node_attribute.hpp>
 #include <twinsite/base/file.hpp>
 #include <twinsite/base/format_version.hpp>
+#include <twinsite/base/text.hpp>
 #include <twinsite/log/log.hpp>
 #include <twinsite/mirror/drbd.hpp>
 #include <twinsite/mirror/memory.hpp>
@@ -73,6 +74,7 @@ public:
             }
             peer_.look(history_);
             offer_.update(history_, peer_.record());
+            note_aborted();
             tell();
         }
         offer_.withdraw();
@@ -157,6 +159,15 @@ private:
         }
     }
 
+    /// The monitor reconnects them, because only it cannot interfere with a stop.
+    void note_aborted() {
+        const std::string names = join(history_.aborted_peers(), " ");
+        const auto file = RunState(duty_.folders.run, duty_.resource).shown(aborted_note);
+        if (names != aborted_ && write_note(file, names)) {
+            aborted_ = names;
+        }
+    }
+
     void note_finding() {
         const auto deadline = Deadline::after(clock_, timeout);
         const MemoryFile file(duty_.folders.state, duty_.folders.run, duty_.resource);
@@ -229,8 +240,9 @@ private:
     LinkHistory history_;
     PeerWatch peer_;
     TakeoverOffer offer_;
-    FileDescriptor lock_;  ///< if it was taken over from a predecessor
-    bool compared_ = true; ///< since the last change
+    FileDescriptor lock_;                ///< if it was taken over from a predecessor
+    std::optional<std::string> aborted_; ///< as last noted
+    bool compared_ = true;               ///< since the last change
     LinkHistory::State noted_ = LinkHistory::State::unknown;
     std::size_t noted_changes_ = 0;
     LinkHistory::State told_ = LinkHistory::State::unknown;

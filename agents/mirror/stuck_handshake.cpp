@@ -2,9 +2,11 @@
 // bitmap for as long as the connection stands, and the replica cannot be promoted meanwhile. If
 // only the Primary waits, its peer receives no writes and yet takes itself to be up to date.
 #include "agents/mirror/caretaker.hpp"
+#include "agents/mirror/link_history.hpp"
 
 #include <twinsite/base/file.hpp>
 #include <twinsite/base/text.hpp>
+#include <twinsite/base/tool_commands.hpp>
 #include <twinsite/log/log.hpp>
 #include <twinsite/mirror/fence.hpp>
 #include <twinsite/mirror/peers.hpp>
@@ -49,6 +51,22 @@ bool may_not_know_of_handshake(const Peer& peer) {
     });
 }
 
+/// DRBD 9.3 can fail a handshake with a crashed Primary whose resync has to wait. It then stays
+/// StandAlone, as if an administrator had disconnected it.
+void reconnect_aborted(const Observation& seen, const std::string& resource,
+                       const std::filesystem::path& note, process::CommandRunner& runner,
+                       const Deadline& deadline) {
+    for (const Peer& peer : seen.peers) {
+        if (peer.connection == Connection::stand_alone &&
+            std::ranges::count(split(read_file(note, 1024).value_or("")), peer.name) > 0) {
+            const auto done = runner.run_ok(
+                {drbdadm::command({"connect", resource + ":" + peer.name}), {}, {}}, deadline);
+            log::warning("{}: DRBD aborted the handshake with {}; reconnecting{}", resource,
+                         peer.name, done ? "" : " failed: " + done.error().message);
+        }
+    }
+}
+
 } // namespace
 
 Status LocalCaretaker::restart_handshake(const Deadline& deadline) {
@@ -66,6 +84,10 @@ void LocalCaretaker::prepare_demotion(const Observation& seen, const Deadline& d
 }
 
 std::string LocalCaretaker::handshake_warning(const Observation& seen, const Deadline& deadline) {
+    if (is_drbd_9(seen) && trouble_ != Trouble::split_brain) {
+        reconnect_aborted(seen, resource_, RunState(folders_.run, resource_).shown(aborted_note),
+                          runner_, deadline.within(clock_, reconnect_timeout));
+    }
     if (can_outdate_peer(seen) &&
         std::ranges::count(seen.peers, Connection::stand_alone, &Peer::connection) > 0 &&
         memory_.load().value_or(Memory()).reconnecting) { // that was interrupted

@@ -41,14 +41,16 @@ Members members_of(const Lun& lun) {
 }
 
 /// The volumes between the nodes of LUN, as they resynchronize: LUN by LUN if any has a priority,
-/// otherwise by device number.
+/// otherwise by device number. On DRBD 9 none waits for another: after a Primary's crash, the state
+/// that a waiting volume sends starts a second handshake, which ends the connection
+/// (receive_state).
 using ResyncQueue = std::vector<std::pair<const Lun*, const Volume*>>;
 
 ResyncQueue resync_queue(const Topology& topology, const Lun& lun) {
     const Members members = members_of(lun);
     ResyncQueue queue;
     for (const Lun* other : resync_order(topology)) {
-        if (members_of(*other) == members) {
+        if (members_of(*other) == members && other->mirror.drbd != "9") {
             for (const Volume& volume : other->volumes) {
                 queue.emplace_back(other, &volume);
             }

@@ -124,6 +124,15 @@ TEST(Drbd9, what_if_knows_a_third_copy_and_a_tiebreaker) {
     }
 }
 
+TEST(Drbd9, no_volume_waits_for_the_resync_of_another) {
+    const auto file_of_blue = [](const std::string& text) {
+        const Topology topology = topology_from(text);
+        return render_drbd_resource(topology, topology.luns.at(1), "/handler");
+    };
+    EXPECT_THAT(file_of_blue(example_text()), HasSubstr("resync-after red/0;"));
+    EXPECT_THAT(file_of_blue(on_drbd_9(example_text())), ::testing::Not(HasSubstr("resync-after")));
+}
+
 TEST(Drbd9, a_tiebreaker_is_looked_after) {
     const Topology away = topology_from(with_tiebreaker(example_text()));
     const Topology at_home = topology_from(with_tiebreaker(example_text(), "rz1-b"));
