@@ -208,13 +208,17 @@ std::int64_t backing_bytes(const site::Volume& volume) {
     return with_metadata(volume) << 20;
 }
 
-std::int64_t volume_mib_for(std::int64_t bytes) {
+std::int64_t volume_mib_for(std::int64_t bytes, const site::Lun* on) {
     const std::int64_t rounded = (bytes + (1 << 20) - 1) >> 20;
-    site::Volume volume{.name = {}, .size_mib = rounded, .device = {}, .replicas = {{}, {}}};
-    while (volume.size_mib > 1 && drbd_data_bytes(backing_bytes(volume)) > bytes) {
+    site::Volume volume{.name = {}, .size_mib = rounded, .device = {}, .replicas = {}};
+    volume.replicas.resize(on == nullptr ? 2 : on->replicas().size());
+    const auto capacity = [&] {
+        return drbd_data_bytes(backing_bytes(volume), std::ssize(volume.replicas) - 1);
+    };
+    while (volume.size_mib > 1 && capacity() > bytes) {
         --volume.size_mib;
     }
-    return drbd_data_bytes(backing_bytes(volume)) == bytes ? volume.size_mib : rounded;
+    return capacity() == bytes ? volume.size_mib : rounded;
 }
 
 /// In blocks of 4 KiB: a bitmap for each peer, eight for the activity log, one superblock.

@@ -49,7 +49,7 @@ std::vector<std::string> of_some_peer(const Lun& lun, std::vector<std::string> w
 Step make_metadata(const Lun& lun, const Volume& volume, const site::Replica& at) {
     std::vector<std::string> words{"create-md"};
     if (is_nine(lun)) {
-        words.emplace_back("1"); // peers with a copy
+        words.push_back(std::to_string(volume.replicas.size() - 1)); // peers with a copy
     }
     return drbdmeta(lun, volume, at, "make the metadata of " + volume_name(lun, volume), words);
 }
@@ -60,7 +60,7 @@ Step set_generation(const Lun& lun, const Volume& volume, const site::Replica& a
                     const std::string& generation) {
     const std::string identifiers = generation + (is_nine(lun) ? "::::1:1" : "::::1:1::::1");
     return drbdmeta(lun, volume, at,
-                    "declare both disks of " + volume_name(lun, volume) + " the same",
+                    "declare the disks of " + volume_name(lun, volume) + " the same",
                     of_some_peer(lun, {"set-gi", "--force", identifiers}));
 }
 
@@ -192,8 +192,10 @@ Result<std::vector<Step>> metadata_steps(const Lun& lun, const Volume& volume,
 }
 
 std::vector<Step> joining_steps(const Lun& lun, std::vector<RunningCopy> copies) {
+    // On 9 a copy adopts the empty generation of a Primary that has no disk for the volume yet
+    // (receive_current_uuid), and is then resynchronized in full.
     std::stable_partition(copies.begin(), copies.end(),
-                          [](const RunningCopy& copy) { return !copy.promoted; });
+                          [&](const RunningCopy& copy) { return copy.promoted == is_nine(lun); });
     std::vector<Step> steps;
     for (RunningCopy& copy : copies) {
         steps.push_back(step(copy.node,

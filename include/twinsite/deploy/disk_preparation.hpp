@@ -60,9 +60,9 @@ Result<std::int64_t> check_growth(const site::Volume& volume, const std::map<std
 /// The size that each disk of VOLUME needs, including DRBD's metadata.
 std::int64_t backing_bytes(const site::Volume& volume);
 
-/// The size to ask for so that a new volume holds BYTES. If BYTES is all of another volume, the new
-/// one gets exactly that size.
-std::int64_t volume_mib_for(std::int64_t bytes);
+/// The size to ask for so that a new volume ON a LUN holds BYTES. If BYTES is all of another volume
+/// with as many replicas, the new one gets exactly that size.
+std::int64_t volume_mib_for(std::int64_t bytes, const site::Lun* on = nullptr);
 
 /// How much of a disk of DISK_BYTES precedes DRBD's internal metadata.
 std::int64_t drbd_data_bytes(std::int64_t disk_bytes, std::int64_t peers = 1);

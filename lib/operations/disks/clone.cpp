@@ -67,7 +67,7 @@ Status design_clone_disks(Environment& env, CloneWork& work, const CloneRequest&
         }
         const std::int64_t bytes =
             TRY(driver_of(disk.lun).contents_bytes(work.storage.nodes(), disk));
-        const std::int64_t mib = deploy::volume_mib_for(bytes);
+        const std::int64_t mib = deploy::volume_mib_for(bytes, lun_of(work.topology, first));
         if (!addition.vm.luns.empty()) {
             addition.more_disks.push_back({"", mib});
             continue;

@@ -73,17 +73,26 @@ Result<GrowthSurvey> survey_mirror_size(NodeSessions& nodes, const NamedDisk& di
     return GrowthSurvey{promoted, bytes, replicas};
 }
 
+/// On DRBD 9, drbdadm cannot show the replication state of a single volume.
+Result<bool> is_being_verified(Session& promoted, const NamedDisk& disk) {
+    const site::Lun& lun = *disk.lun;
+    const std::int64_t number = lun.drbd_volume(*disk.volume);
+    if (lun.mirror.drbd != "9") {
+        const auto query = drbdadm::command({"cstate", fmt::format("{}/{}", lun.name, number)});
+        return TRY(promoted.run(query)).find("Verify") != std::string::npos;
+    }
+    const std::string state = TRY(promoted.run({"drbdsetup", "events2", "--now", lun.name}));
+    return state.find(fmt::format(" volume:{} replication:Verify", number)) != std::string::npos;
+}
+
 /// The agent starts no further run on this volume while its growth lock is held.
 Status await_verification(NodeSessions& nodes, const NamedDisk& disk, const GrowthSurvey& survey) {
-    const auto query = drbdadm::command(
-        {disk.lun->mirror.drbd == "9" ? "status" : "cstate",
-         fmt::format("{}/{}", disk.lun->name, disk.lun->drbd_volume(*disk.volume))});
     const auto is_verifying = [&]() -> Result<bool> {
         for (const site::Replica& replica : survey.replicas) {
             Session* node = TRY(nodes.open(replica.node));
             TRY(node->keep_alive());
         }
-        return TRY(survey.promoted->run(query)).find("Verify") != std::string::npos;
+        return is_being_verified(*survey.promoted, disk);
     };
     Environment& env = nodes.env();
     Result<bool> verifying = false;

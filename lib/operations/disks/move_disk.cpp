@@ -183,7 +183,8 @@ private:
             steps.add({.name = "synchronize the configuration files",
                        .run = [&env = env_] { return sync_files(env); }});
         } else {
-            const AddVolumeRequest addition{to, deploy::volume_mib_for(bytes)};
+            const AddVolumeRequest addition{to,
+                                            deploy::volume_mib_for(bytes, lun_of(topology_, to))};
             TRY(exists ? Status() : check_name_is_free(addition));
             steps.append(TRY(plan(env_, addition)));
         }

@@ -93,7 +93,7 @@ bool joins_everywhere(const std::vector<RunningCopy>& copies, const site::Lun& l
 Error may_not_join(const site::Lun& lun, const std::string& node) {
     return {ErrorKind::conflict,
             fmt::format(
-                "the mirror {} is not running on {}; both replicas must be running to add a volume",
+                "the mirror {} is not running on {}; all replicas must be running to add a volume",
                 lun.name, node)};
 }
 

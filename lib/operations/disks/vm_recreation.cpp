@@ -98,7 +98,9 @@ Result<AddVmRequest> addition_for(Environment& env, const std::shared_ptr<Restor
             saved->tpm = TRY(firmware::load(volume, firmware::Part::tpm));
             add.firmware_volume = target;
         } else {
-            saved->disks.emplace_back(target, exists ? 0 : deploy::volume_mib_for(image->bytes));
+            const site::Lun* lun = lun_of(work->topology, target);
+            saved->disks.emplace_back(target,
+                                      exists ? 0 : deploy::volume_mib_for(image->bytes, lun));
             images.push_back(*image);
         }
     }

@@ -50,7 +50,7 @@ std::string reason_to_keep(const site::Topology& topology, const VmDomains& doma
         return "it is exported to other initiators";
     }
     return is_listed && !site::may_change_volumes(*disk.lun)
-               ? "its LUN has three nodes; use \"twinsite lun remove\""
+               ? "its LUN has a tiebreaker; use \"twinsite lun remove\""
                : "";
 }
 

@@ -254,10 +254,10 @@ Status may_change_volumes(const Lun& lun) {
         return fail(ErrorKind::conflict,
                     lun.name + " is a datastore: it holds image files, not volumes");
     }
-    if (lun.members().size() > 2) {
+    if (!lun.mirror.tiebreaker.empty()) {
         return fail(ErrorKind::conflict,
-                    fmt::format("the mirror of {} has three nodes, but volumes can be added and "
-                                "removed only on two-node mirrors; use a separate LUN",
+                    fmt::format("volumes cannot be added to or removed from {}, because it has a "
+                                "tiebreaker; use a separate LUN",
                                 lun.name));
     }
     return {};

@@ -14,7 +14,7 @@ from cell import COMMANDS
 
 HERE = Path(__file__).resolve().parent
 CHECKOUT = HERE.parents[2]
-KINDS = ["floating", "multipath", "datastore", "converged"]
+KINDS = ["floating", "multipath", "datastore", "converged", "three replicas"]
 NO_ROOT = 125
 
 
@@ -50,7 +50,7 @@ def main():
                 outcome = "works: " + ", ".join(result["rules"]) if result["works"] else "refused: " + result["reason"]
                 if manual.get(cell) != result["works"]:
                     failures.append(f"{cell}: the manual disagrees")
-            print(f"{cell[1]:38}{cell[0]:11}{outcome}", flush=True)
+            print(f"{cell[1]:38}{cell[0]:16}{outcome}", flush=True)
     sys.exit("\n".join(failures) or None)
 
 

@@ -1,4 +1,4 @@
-"""ssh, LVM, DRBD and libvirt for two simulated nodes; the name of the link selects the program.
+"""ssh, LVM, DRBD and libvirt for the simulated nodes; the name of the link selects the program.
 
 Logical volumes are loop devices on files, and a snapshot is a copy. Connected replicas are one file, of which
 /dev/drbdN is the data area.
@@ -12,7 +12,7 @@ import time
 FIRST = "rz1-a"
 NODE = os.uname().nodename
 EARLIER = b"earlier owner's "
-METADATA_BYTES = 40960
+DRBD_9 = os.path.exists("/state/drbd-9")  # the LUN "main" then has three replicas
 EXTENT_BYTES = 4 << 20
 REAL_PATH = "/usr/sbin:/usr/bin:/sbin"
 
@@ -55,8 +55,17 @@ def extend(file, size, filler=EARLIER):
         data.write(filler * ((size - data.tell()) // len(filler)))
 
 
+def peers_of(name):
+    return 2 if DRBD_9 and os.path.basename(name).startswith("main") else 1
+
+
+def metadata_bytes(name):
+    return (9 + peers_of(name)) * 4096
+
+
 def create_metadata(disk):
-    run("blkdiscard", "--force", "--zeroout", f"--offset={int(run('blockdev', '--getsize64', disk)) - METADATA_BYTES}", disk)
+    offset = int(run("blockdev", "--getsize64", disk)) - metadata_bytes(disk)
+    run("blkdiscard", "--force", "--zeroout", f"--offset={offset}", disk)
     with open(disk, "r+b") as data:  # the signature of DRBD 8.4, which wipefs looks for
         data.seek(-4096 + 60, os.SEEK_END)
         data.write(bytes.fromhex("8374026b"))
@@ -78,7 +87,7 @@ def export(lun, minor, number, name):
     file = f"/lvm/{FIRST}/{name}"
     target = ["tgtadm", "--mode=logicalunit", f"--tid={1 + (lun == 'other')}", f"--lun={number}"]
     run(*target, "--op=delete", check=False)
-    attach(file, f"/dev/drbd{minor}", os.path.getsize(file) - METADATA_BYTES)
+    attach(file, f"/dev/drbd{minor}", os.path.getsize(file) - metadata_bytes(name))
     if number != "0":
         run(*target, "--op=new", f"--backing-store=/dev/drbd{minor}", "--bsoflags=direct")
 
@@ -86,7 +95,7 @@ def export(lun, minor, number, name):
 def connect(name):
     """There is no initial synchronization, so the replicas must be equal already. From now on they are one file."""
     files = [f"/lvm/{node}/{name}" for node in (FIRST, NODE)]
-    run("cmp", f"--bytes={os.path.getsize(files[0]) - METADATA_BYTES}", *files)
+    run("cmp", f"--bytes={os.path.getsize(files[0]) - metadata_bytes(name)}", *files)
     run("ln", "--force", *files, check=not os.path.samefile(*files))
     attach(files[1], f"/dev/vg0/{name}")
 
@@ -107,7 +116,9 @@ def drbdadm(words):
     verb, (lun, _, volume) = words[-2], words[-1].partition("/")
     running = read(f"/state/{NODE}/{lun}").split()
     lines = 1 if volume else len(running)
-    if "--config-file" in words:
+    if DRBD_9 and volume and verb in ("status", "cstate", "role"):
+        sys.exit(f"{verb} operates on whole resources, but you specified a specific volume!")
+    elif "--config-file" in words:
         wanted = volumes_in(words[words.index("--config-file") + 1])
         for minor in sorted(set(wanted) - set(running)):
             print(f"drbdsetup-84 new-minor {lun} {minor} 9")
@@ -118,9 +129,9 @@ def drbdadm(words):
     elif verb == "role":
         both = "allow-two-primaries" in read(f"/etc/drbd.d/{lun}.res")
         roles = "Primary/Primary" if both else "Primary/Secondary" if NODE == FIRST else "Secondary/Primary"
-        print(f"{roles}\n" * lines, end="")
+        print(roles.partition("/")[0] + "\n" if DRBD_9 else f"{roles}\n" * lines, end="")
     elif verb == "dstate":
-        print("UpToDate/UpToDate\n" * lines, end="")
+        print(f"UpToDate{'/UpToDate' * peers_of(lun)}\n" * lines, end="")
     elif verb == "get-gi":
         print("ABCD000000000000:0:0:0:1:1:0:1:0:0:0\n" * lines, end="")
     elif verb == "resize":
@@ -213,6 +224,7 @@ def drbdmeta(words):
         data.seek(-4096, os.SEEK_END)
         block = data.read(4096)
         if "create-md" in words:
+            assert not DRBD_9 or words[-1] == str(peers_of(disk)), "each peer needs a bitmap"
             create_metadata(disk)
         elif block[60:64] != bytes.fromhex("8374026b"):
             sys.exit("No valid meta data found")
@@ -255,7 +267,7 @@ def answer(name, words):
     elif name == "ip" and "route" in words:
         print("192.0.2.1 dev lo")
     elif name == "modinfo" or words in (["--version"], ["-v"]):
-        print("8.4.11" if name == "modinfo" else "version 9.9.9")
+        print("version 9.9.9" if name != "modinfo" else "9.3.3" if DRBD_9 else "8.4.11")
     elif name == "corosync-cmapctl":
         if not words[0].startswith("totem."):
             sys.exit(1)

@@ -1,4 +1,4 @@
-"""Two nodes with a LUN "main" of the kind under test, and a LUN "other" of a different kind.
+"""Two nodes, or four for three replicas, with a LUN "main" of the kind under test, and a LUN "other" of a different kind.
 
 Real: twinsite, Pacemaker's tools on a CIB file, QEMU's tools, tgt, ext4 and loop devices. See programs.py for the rest.
 The stopped VM "web" has a disk on main, "far" has one on other, and main has an unused disk with an earlier owner's data.
@@ -16,7 +16,8 @@ from pathlib import Path
 import programs
 from programs import EARLIER, FIRST, run
 
-NODES = [FIRST, "rz2-a"]
+PAIR = [FIRST, "rz2-a"]
+THREE = "three replicas"
 MIB = 1 << 20
 TOPOLOGY = Path("/etc/twinsite/topology.json")
 IQN = "iqn.2026-11.com.example:"
@@ -31,10 +32,12 @@ def sample(seed, mib=4):
 
 def lun_entry(name, kind, port, minor, volumes):
     def disks(volume):
-        return dict.fromkeys(NODES, f"/dev/vg0/{name}_{volume}")
+        return dict.fromkeys(PAIR + ["rz1-b"] * (kind == THREE), f"/dev/vg0/{name}_{volume}")
 
     lun = {"home": "rz1", "mirror": {"port": port}}
-    if kind in ("floating", "datastore"):
+    if kind == THREE:
+        lun["mirror"]["verify_days"] = 30
+    if kind in ("floating", "datastore", THREE):
         lun["address"] = {"ip": f"10.77.2.{101 + (name == 'other')}", "prefix": 24, "nic": "storage0"}
     if kind == "datastore":
         lun["mirror"] |= {"nodes": disks("files"), "device": f"/dev/drbd{minor}"}
@@ -53,6 +56,7 @@ def lun_entry(name, kind, port, minor, volumes):
 class World:
     def __init__(self, kind):
         self.kind = kind
+        self.nodes = PAIR + ["rz1-b", "rz2-b"] * (kind == THREE)
         self.lay_out_root()
         self.write_configuration()
         self.boot_nodes()
@@ -66,9 +70,11 @@ class World:
 
     def lay_out_root(self):
         run("hostname", FIRST)
-        of_nodes = [f"/{top}/{node}" for top in ("lvm", "state") for node in NODES]
+        of_nodes = [f"/{top}/{node}" for top in ("lvm", "state") for node in self.nodes]
         for directory in ["/programs", "/devices", "/scratch", "/etc/twinsite/vm", *of_nodes]:
             os.makedirs(directory)
+        if self.kind == THREE:
+            Path("/state/drbd-9").touch()
         py_compile.compile(programs.__file__, "/scratch/programs.pyc")  # it is started hundreds of times
         Path("/programs/any").write_text(LAUNCHER)
         Path("/programs/any").chmod(0o755)
@@ -89,12 +95,15 @@ class World:
             os.makedirs(directory, exist_ok=True)
         for bridge in ("storage0", "br0"):
             run("ip", "link", "add", bridge, "up", "type", "bridge")
-        for host in (11, 21, 101, 102):
+        for host in (11, 12, 21, 22, 101, 102):
             run("ip", "address", "add", f"10.77.2.{host}/24", "dev", "storage0")
 
     def write_configuration(self):
         topology = json.loads(Path("/checkout/lab/config/volumes.json").read_text())
-        topology["nodes"] = {name: topology["nodes"][name] | {"pool": "vg0"} for name in NODES}
+        topology["nodes"] = {name: topology["nodes"][name] | {"pool": "vg0", "roles": ["storage", "compute"]}
+                             for name in self.nodes}
+        if self.kind == THREE:
+            topology["drbd"] = "9"
         topology["luns"] = {
             "main": lun_entry("main", self.kind, 7789, 0, {"web": 4, "spare": 8}),
             "other": lun_entry("other", "converged" if self.kind == "floating" else "floating", 7790, 10, {"far": 4}),
@@ -146,15 +155,9 @@ class World:
         for tid, lun in enumerate(("main", "other"), 1):
             run("tgtadm", "--op=new", "--mode=target", f"--tid={tid}", "--targetname", IQN + lun)
             run("tgtadm", "--op=bind", "--mode=target", f"--tid={tid}", "--initiator-address=ALL")
-        second = subprocess.Popen(["unshare", "--uts", "--mount", "--propagation=unchanged", "sleep", "3600"])
-        self.wait_until(lambda: Path(f"/proc/{second.pid}/comm").read_text() == "sleep\n")
-        Path("/state/rz1-a/pid").write_text(str(os.getpid()))
-        Path("/state/rz2-a/pid").write_text(str(second.pid))
-        self.on("rz2-a", "hostname", "rz2-a")
-        for directory in PER_NODE:
-            os.makedirs("/dev/second" + os.path.dirname(directory), exist_ok=True)
-            run("cp", "-a", directory, "/dev/second" + directory)
-            self.on("rz2-a", "mount", "--bind", "/dev/second" + directory, directory)
+        Path(f"/state/{FIRST}/pid").write_text(str(os.getpid()))
+        for node in self.nodes[1:]:
+            self.boot_other_node(node)
         for name, lun in json.loads(TOPOLOGY.read_text())["luns"].items():
             for volume in lun.get("volumes", {"": lun["mirror"] | lun}).values():
                 for node, disk in volume["nodes"].items():
@@ -164,8 +167,8 @@ class World:
                         data.seek(size - 4096 + 8)
                         data.write(bytes.fromhex("abcd").ljust(52, b"\0") + bytes.fromhex("8374026b"))
                         data.truncate(size)
-                    programs.attach(file, disk if node == FIRST else "/dev/second" + disk)
-            for node in NODES:
+                    programs.attach(file, disk if node == FIRST else f"/dev/{node}{disk}")
+            for node in volume["nodes"]:
                 self.on(node, "/programs/drbdadm", "adjust", name)
         if self.kind == "datastore":
             run("mkfs.ext4", "-q", "-b", "4096", "-m", "0", "-E", "nodiscard", "/dev/drbd0")
@@ -173,18 +176,31 @@ class World:
             os.mkdir("/server/images")
             run("mount", "--mkdir", "--bind", "/server/images", "/srv/twinsite/main")
 
+    def boot_other_node(self, node):
+        holder = subprocess.Popen(["unshare", "--uts", "--mount", "--propagation=unchanged", "sleep", "3600"])
+        self.wait_until(lambda: Path(f"/proc/{holder.pid}/comm").read_text() == "sleep\n")
+        Path(f"/state/{node}/pid").write_text(str(holder.pid))
+        self.on(node, "hostname", node)
+        for directory in PER_NODE:
+            os.makedirs(f"/dev/{node}{os.path.dirname(directory)}", exist_ok=True)
+            run("cp", "-a", directory, f"/dev/{node}{directory}")
+            self.on(node, "mount", "--bind", f"/dev/{node}{directory}", directory)
+
     def on(self, node, *words):
         return run("/programs/ssh", "--", node, *words)
 
+    def on_each_node(self, path):
+        return [path, *(f"/dev/{node}{path}" for node in self.nodes[1:])]
+
     def start_cluster(self):
-        nodes = "".join(f"<node id='{i}' uname='{name}'/>" for i, name in enumerate(NODES, 1))
+        nodes = "".join(f"<node id='{i}' uname='{name}'/>" for i, name in enumerate(self.nodes, 1))
         states = nodes.replace("<node ", "<node_state in_ccm='true' crmd='online' join='member' expected='member' ")
         cib = run("cibadmin", "--empty").replace("<cib ", "<cib have-quorum='1' dc-uuid='1' ")
         cib = cib.replace("<nodes/>", f"<nodes>{nodes}</nodes>").replace("<status/>", f"<status>{states}</status>")
         Path("/cib.xml").write_text(cib)
         run("twinsite", "apply", "--yes")
-        for node in NODES:
-            for lun in ("main", "other"):
+        for lun in ("main", "other"):
+            for node in PAIR + ["rz1-b"] * (lun == "main" and self.kind == THREE):
                 run("crm_attribute", "-N", node, "-n", f"master-mirror_{lun}", "-v", "10000", "-l", "reboot")
         for vm in ("web", "far"):
             run("crm_resource", "-r", f"vm_{vm}", "--meta", "-p", "target-role", "-v", "Stopped")
@@ -196,7 +212,7 @@ class World:
         settings = ['user="root"', 'group="root"', 'security_driver="none"', "cgroup_controllers=[]", "namespaces=[]"]
         Path("/etc/libvirt/qemu.conf").write_text("\n".join(settings) + "\n")
         Path("/etc/libvirt/open.conf").write_text('auth_unix_rw="none"\n')
-        for directory in ("/run/libvirt", "/dev/second/run/libvirt"):  # one daemon answers for both nodes
+        for directory in self.on_each_node("/run/libvirt"):  # one daemon answers for all
             run("rm", "-rf", directory)
             os.symlink("/state", directory)
         run("libvirtd", "--daemon", "--config=/etc/libvirt/open.conf")
@@ -256,6 +272,6 @@ class World:
     def fingerprint(self):
         """Of the configuration and of all data."""
         run("sync", "--file-system", "/lvm")
-        places = ["/etc/twinsite", "/dev/second/etc/twinsite", "/lvm", "/srv/twinsite"]
+        places = [*self.on_each_node("/etc/twinsite"), "/lvm", "/srv/twinsite"]
         found = run("find", *places, "-type", "f", "-not", "-name", "main_files", "-exec", "cksum", "{}", "+", check=False)
         return sorted(found.splitlines())

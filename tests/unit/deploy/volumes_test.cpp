@@ -2,6 +2,7 @@
 #include "tests/unit/deploy/reports.hpp"
 
 #include <twinsite/base/text.hpp>
+#include <twinsite/deploy/disk_preparation.hpp>
 #include <twinsite/deploy/volumes.hpp>
 
 #include <gmock/gmock.h>
@@ -94,6 +95,31 @@ TEST_F(Volumes, the_size_of_the_smaller_disk_is_recorded_on_both) {
         // The capacity that DRBD 8.4.11 reports for a disk of 44 MiB.
         EXPECT_THAT(steps.at(i).files.at(0).content, HasSubstr("la-size-sect 90032;"));
     }
+}
+
+TEST_F(Volumes, metadata_have_a_bitmap_for_each_peer) {
+    lun.mirror.drbd = "9";
+    volume.replicas.push_back({"rz2-b", "/dev/sdy"});
+    disks.push_back({.at = volume.replicas.back()});
+    EXPECT_THAT(metadata(),
+                ::testing::Contains("rz2-b$ drbdmeta 5 v09 /dev/sdy internal create-md 2"));
+}
+
+TEST_F(Volumes, on_drbd_9_the_promoted_copy_attaches_first) {
+    lun.mirror.drbd = "9";
+    EXPECT_THAT(commands(joining_steps(lun, {copies.back(), copies.front()})),
+                ElementsAre("rz1-a$ drbdadm adjust red", "rz2-a$ drbdadm adjust red",
+                            "rz2-a$ drbdadm wait-connect red"));
+}
+
+TEST_F(Volumes, a_copy_fits_whatever_the_number_of_replicas) {
+    const std::int64_t bytes = drbd_data_bytes(backing_bytes(volume));
+    EXPECT_EQ(volume_mib_for(bytes, &lun), volume.size_mib);
+    volume.replicas.push_back({"rz2-b", "/dev/sdy"});
+    lun.volumes = {volume};
+    EXPECT_EQ(volume_mib_for(drbd_data_bytes(backing_bytes(volume), 2), &lun), volume.size_mib);
+    volume.size_mib = volume_mib_for(bytes, &lun);
+    EXPECT_GE(drbd_data_bytes(backing_bytes(volume), 2), bytes);
 }
 
 TEST_F(Volumes, a_disk_with_data_is_refused_even_in_a_pool) {

@@ -168,6 +168,17 @@ TEST_F(VolumeAddition, neither_drbd_nor_guests_notice_that_the_first_disk_got_a_
     EXPECT_EQ(to_text(render_cib(topology)), cib);
 }
 
+TEST_F(VolumeAddition, gives_a_volume_a_disk_on_each_of_three_replicas) {
+    topology.luns.front().mirror.drbd = "9";
+    topology.luns.front().volumes.front().replicas.push_back({"rz2-b", "/dev/vg1/red"});
+    std::ranges::find(topology.nodes, "rz2-b", &Node::name)->pool = "vg1";
+    add();
+    EXPECT_EQ(topology.luns.front().volumes.back().replicas,
+              (std::vector<Replica>{{"rz1-a", "/dev/vg0/red_data"},
+                                    {"rz2-a", "/dev/vg0/red_data"},
+                                    {"rz2-b", "/dev/vg1/red_data"}}));
+}
+
 TEST_F(VolumeAddition, says_what_is_missing) {
     const auto refused = [&](const char* why) {
         const auto lun = with_volume(topology, volume);
