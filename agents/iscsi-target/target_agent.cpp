@@ -4,6 +4,7 @@
 #include "agents/iscsi-target/login_gate.hpp"
 #include "agents/iscsi-target/settings.hpp"
 
+#include <twinsite/base/kept_fua.hpp>
 #include <twinsite/base/text.hpp>
 #include <twinsite/log/log.hpp>
 #include <twinsite/target/login_check.hpp>
@@ -199,6 +200,11 @@ Outcome TargetAgent::start() {
     if (before && before->presence == Presence::ours &&
         target::differences(*wanted, *before).empty()) {
         return serving(*wanted);
+    }
+    // Only here: the monitor must accept a target that started before the file came or went.
+    if (std::error_code absent; adapters_.engine.name() == "lio" && !wanted->alua &&
+                                std::filesystem::exists(kept_fua_file, absent)) {
+        wanted->lun_attributes.emplace("emulate_fua_write", "1");
     }
     if (auto started = export_luns(*wanted); !started) {
         return Outcome::of(started.error());

@@ -1,4 +1,5 @@
 #include <twinsite/base/file.hpp>
+#include <twinsite/base/kept_fua.hpp>
 #include <twinsite/deploy/chap_secret.hpp>
 #include <twinsite/deploy/node_files.hpp>
 #include <twinsite/site/domain_edit.hpp>
@@ -171,6 +172,9 @@ Result<std::vector<NodeFile>> files_for(const site::Topology& topology, const si
                          .content = key ? *key : sources.new_key,
                          .mode = 0400,
                          .origin = Origin::copied});
+    }
+    if (std::error_code absent; !node.remote && std::filesystem::exists(kept_fua_file, absent)) {
+        TRY(copy(files, sources, kept_fua_file, 0644, "the FUA setting")); // for replaced nodes
     }
     if (topology.has_remote_nodes()) {
         TRY(copy(files, sources, remote_key_file, 0640, "the key for remote nodes"));

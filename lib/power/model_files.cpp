@@ -128,6 +128,10 @@ Result<Model> load_model(const std::filesystem::path& folder, std::string_view n
     return fail(unknown_model(name, names, folder));
 }
 
+bool has_model(const std::filesystem::path& directory, std::string_view name) {
+    return load_model(directory, name).has_value();
+}
+
 Status check_model_name(std::string_view name) {
     const std::vector<std::string> shipped = split(TWINSITE_SHIPPED_MODELS, ",");
     if (name.empty() || name == "auto" || std::ranges::count(shipped, name) > 0) {

@@ -21,7 +21,6 @@ namespace fs = std::filesystem;
 using std::chrono::seconds;
 
 constexpr const char* admin_node = "rz1-a";
-constexpr const char* fua_section = "### Keep FUA enabled";
 constexpr const char* per_node_section = "### Upgrade each node";
 constexpr const char* final_section = "### Update the configuration";
 
@@ -67,21 +66,6 @@ EventResult deploy_old_release(Stage& stage) {
     await_home(script, seconds(180));
     script.run(admin_node, "crm_resource -r vm_rot --set-parameter migration_speed -v 900");
     await_home(script, seconds(180));
-    return script.done();
-}
-
-/// The lab's guests write with FUA, so they fail if a target stops accepting it.
-EventResult keep_fua_enabled(Stage& stage) {
-    Script script(stage);
-    type(script, "! dpkg -i /var/tmp/twinsite-upgrade/resource-agents-* 2>/tmp/refusal && "
-                 "grep 'target_red .*emulate_fua_write=1' /tmp/refusal");
-    for (const auto& lun : stage.plan().luns) {
-        for (const std::string& command : documented_commands(fua_section)) {
-            type(script, fmt::format("TARGET=target_{}; {}", lun.first, command));
-        }
-    }
-    await_home(script, seconds(240));
-    script.must_not_restart();
     return script.done();
 }
 
@@ -154,7 +138,7 @@ TEST(ReleaseUpgrade, loses_no_write_and_survives_a_failover_between_versions) {
     Stage& cluster = *LabSession::stage(why);
     const TimePoint began = cluster.now();
 
-    play({"keep-fua", "the upgrade is refused until the targets keep FUA", keep_fua_enabled});
+    // The lab's guests write with FUA, so they fail if a target stops accepting it.
     play_unless_failed({"upgrade-rz2-b", "the old command upgrades a compute node",
                         [](Stage& stage) { return upgrade_node(stage, "rz2-b"); }});
     play_unless_failed({"upgrade-rz2-a", "the old command upgrades a storage node",

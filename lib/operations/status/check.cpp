@@ -1,4 +1,5 @@
 #include <twinsite/base/file.hpp>
+#include <twinsite/base/kept_fua.hpp>
 #include <twinsite/config/topology_file.hpp>
 #include <twinsite/deploy/backing_disk_rules.hpp>
 #include <twinsite/deploy/chap_secret.hpp>
@@ -98,6 +99,16 @@ Findings check_udev_here(const Environment& env, const site::Topology& topology)
         topology, env.node, read_file(env.path(deploy::backing_disk_rules_file)).value_or(""));
 }
 
+Findings check_fua_here(const Environment& env) {
+    std::error_code absent;
+    if (!std::filesystem::exists(env.path(kept_fua_file), absent)) {
+        return {};
+    }
+    return {{"fua-kept", site::Severity::notice, kept_fua_file,
+             "LIO targets advertise FUA by default, as they did in release 0.1.0",
+             "See \"Turn off FUA\" in upgrade.md."}};
+}
+
 /// An initiator name is no secret: it is on qemu's command line.
 Findings check_chap(const site::Topology& topology) {
     Findings findings;
@@ -167,13 +178,14 @@ Result<CheckReport> check_topology(Environment& env, const CheckRequest& request
     TRY(request.rvtools.file.empty() ? Status()
                                      : include_rvtools(report, topology, request.rvtools));
     add_findings(findings, site::check_lun_subnets(topology));
-    add_findings(findings, check_pdu_models(topology));
+    add_findings(findings, check_pdu_models(env, topology));
     add_findings(findings, check_secret_contents(topology));
     add_findings(findings, check_domain_files(env, topology, request, report.not_compared));
     add_findings(findings, check_corosync_here(topology, env.node, env.root));
     add_findings(findings, check_fencing_secrets_here(topology, env.node));
     add_findings(findings, check_lvm_here(env, topology));
     add_findings(findings, check_udev_here(env, topology));
+    add_findings(findings, check_fua_here(env));
     add_findings(findings, check_chap(topology));
     if (request.live) {
         auto status = TRY(read_status(env, topology, true));

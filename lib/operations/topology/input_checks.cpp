@@ -38,6 +38,15 @@ std::string secret_problem(const std::string& file, SecretUse use) {
     return usable ? "" : usable.error().message;
 }
 
+void collect_model_directories(const site::Xml& element, std::set<std::string>& directories) {
+    if (element.name == "nvpair" && element.get("name") == "model_dir") {
+        directories.emplace(element.get("value"));
+    }
+    for (const site::Xml& child : element.children) {
+        collect_model_directories(child, directories);
+    }
+}
+
 } // namespace
 
 std::vector<site::Finding> check_pdu_models(const site::Topology& topology) {
@@ -52,6 +61,18 @@ std::vector<site::Finding> check_pdu_models(const site::Topology& topology) {
         }
     }
     return findings;
+}
+
+std::vector<site::Finding> check_pdu_models(Environment& env, site::Topology topology) {
+    std::set<std::string> directories;
+    if (!check_pdu_models(topology).empty()) { // otherwise the cluster need not be asked
+        collect_model_directories(env.cluster.read().value_or(site::Xml()), directories);
+    }
+    for (const std::string& directory : directories) {
+        std::erase_if(topology.pdus,
+                      [&](const site::Pdu& pdu) { return power::has_model(directory, pdu.model); });
+    }
+    return check_pdu_models(topology);
 }
 
 std::vector<site::Finding> check_secret_contents(const site::Topology& topology) {
@@ -89,7 +110,7 @@ std::vector<site::Finding> check_secret_contents(const site::Topology& topology)
 }
 
 Status check_devices_and_secrets(Environment& env, const site::Topology& topology) {
-    const auto errors = check_pdu_models(topology);
+    const auto errors = check_pdu_models(env, topology);
     env.reporter.findings(errors);
     env.reporter.findings(check_secret_contents(topology));
     return errors.empty()

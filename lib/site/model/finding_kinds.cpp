@@ -183,6 +183,9 @@ constexpr auto kinds = std::to_array<FindingKind>({
     {"chap-off", file, "A LUN requires no password",
      "An initiator name is enough to open its disks, and local users can read those names.",
      "Enable CHAP as described in grants.md."},
+    {"fua-kept", file, "Targets advertise FUA",
+     "With Linux 6.12 or later, a FUA write can be acknowledged while it is in a volatile cache.",
+     "Turn off FUA as described in upgrade.md."},
     {"udev-scans-guest-disks", file, "The host's udev scans backing disks",
      "It can assemble a guest's RAID and keep DRBD from attaching. Logical volumes are always "
      "protected.",

@@ -150,6 +150,19 @@ TEST_F(LioShared, fua_writes_are_flushed_on_a_device_without_fua) {
                 ::testing::ContainsRegex("start=0\nwrite back\n0\n20\nflushes=2[0-9]\nstop=0\n"));
 }
 
+TEST_F(LioShared, fua_stays_advertised_after_an_upgrade_from_0_1_0) {
+    const std::string out = in_node(R"sh(
+        show() { echo fua=$(cat $tree/core/*/*/attrib/emulate_fua_write); }
+        act start; mkdir -p /etc/twinsite; touch /etc/twinsite/keep-fua
+        act monitor; show; act stop
+        act start; show; act stop
+        export OCF_RESKEY_lun_attributes=emulate_fua_write=0
+        act start; show; act stop; rm /etc/twinsite/keep-fua)sh");
+    EXPECT_THAT(results_in(out), HasSubstr("start=0\nmonitor=0\nfua=0\nstop=0\n"
+                                           "start=0\nfua=1\nstop=0\n"
+                                           "start=0\nfua=0\nstop=0\n"));
+}
+
 TEST_F(LioShared, alua_is_implicit_only_and_a_target_with_the_kernel_defaults_stays_as_it_is) {
     const std::string out = in_node(R"sh(
         show() {

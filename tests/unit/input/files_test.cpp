@@ -10,6 +10,7 @@
 #include <twinsite/operations/cluster_requests.hpp>
 #include <twinsite/operations/import.hpp>
 #include <twinsite/operations/input_checks.hpp>
+#include <twinsite/operations/inspection.hpp>
 #include <twinsite/operations/provision.hpp>
 #include <twinsite/power/model.hpp>
 #include <twinsite/power/model_names.hpp>
@@ -157,6 +158,25 @@ TEST(PduModelName, is_checked_by_apply_and_deploy) {
     }
 }
 
+TEST(PduModelName, is_looked_up_in_the_model_dir_of_the_fence_devices) {
+    site::Topology topology = testing::example_topology();
+    topology.pdus.front().model = "mine";
+    testing::FakeEnvironment fake(config::to_text(topology));
+    const std::filesystem::path directory = fake.directory.path();
+    auto model = nlohmann::json::parse(read_file(TWINSITE_MODELS "/sentry4.json").value());
+    model["name"] = "mine";
+    ASSERT_TRUE(replace_file(directory / "mine.json", model.dump()));
+    EXPECT_FALSE(operations::check_devices_and_secrets(fake.env, topology));
+    fake.cluster.cib.ensure("configuration")
+        .ensure("resources")
+        .child_with_id("fence_rz1-a")
+        ->ensure("instance_attributes")
+        .add({"nvpair", {{"id", "own"}, {"name", "model_dir"}, {"value", directory}}, {}});
+    EXPECT_TRUE(operations::check_devices_and_secrets(fake.env, topology));
+    topology.pdus.front().model = "other";
+    EXPECT_FALSE(operations::check_devices_and_secrets(fake.env, topology));
+}
+
 TEST(PduModelName, is_accepted_if_the_agent_can_load_it) {
     const auto shipped = power::load_models(TWINSITE_MODELS).value();
     for (const power::Model& model : shipped.models) {
@@ -169,6 +189,18 @@ TEST(PduModelName, is_accepted_if_the_agent_can_load_it) {
         topology.pdus[1].model = name;
         EXPECT_EQ(operations::check_pdu_models(topology).at(0).where, "/pdus/pdu-rz2/model");
     }
+}
+
+TEST(KeptFua, is_reported_while_its_file_exists) {
+    testing::FakeEnvironment fake(testing::example_text());
+    const auto is_reported = [&] {
+        const auto findings = operations::check_topology(fake.env, {}).value().findings;
+        return std::ranges::count(findings, "fua-kept", &site::Finding::code) == 1;
+    };
+    EXPECT_FALSE(is_reported());
+    std::filesystem::create_directories(fake.env.path("/etc/twinsite"));
+    ASSERT_TRUE(replace_file(fake.env.path("/etc/twinsite/keep-fua"), ""));
+    EXPECT_TRUE(is_reported());
 }
 
 TEST(SecretFile, is_read_as_editors_save_it) {
