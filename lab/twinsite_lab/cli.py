@@ -12,9 +12,10 @@ import time
 from pathlib import Path
 from xml.etree import ElementTree
 
-from . import bmc, files, instances, keeper, machine, multipath, network, pdu, power, programs, remote, root, slow, used_disk, witness
+from . import bmc, files, instances, keeper, machine, modules, multipath, network, pdu, power, programs, remote, root, slow, used_disk, witness
 from . import node as nodes
 from .by_hand import scenario as by_hand
+from .drbd_9 import scenario as drbd_9
 from .features import scenario as features
 from .layout import CACHE, COMMAND, FULL, INSTALLED, NETWORKS, NODE_MIB, QEMU_HOSTS, SOURCE, STATE, STOCK, LabError, Layout, current, fabrics
 from .life_cycle import scenario as life_cycle
@@ -180,8 +181,14 @@ def quick_start(arguments: argparse.Namespace) -> None:
     hosts.build, hosts.packages, hosts.suite = arguments.build, arguments.packages, arguments.suite
     hosts.owner = 0 if arguments.keep else os.getpid()
     hosts.full = arguments.minimal_qemu
-    try:
+
+    def boot() -> None:
         up(hosts)
+        if arguments.modules:
+            modules.install(arguments.modules, current().nodes.values())
+
+    try:
+        boot()
         if arguments.minimal_qemu:
             in_parallel(scenario.reduce_qemu, current().nodes.values())
         with tempfile.TemporaryDirectory(dir="/var/tmp") as storage:
@@ -189,7 +196,7 @@ def quick_start(arguments: argparse.Namespace) -> None:
             scenario.run(guest, arguments.logs, arguments.json, recovery)
             if recovery:
                 down()
-                up(hosts)
+                boot()
                 recovery.restore(guest)
     finally:
         if not arguments.keep:
@@ -478,6 +485,7 @@ def parser():
     command.add_argument("--json", type=Path, help="write the results to this file")
     command.add_argument("--logs", type=Path, default=CACHE / "failed-quick-start", help="directory for the logs of a failed run")
     command.add_argument("--minimal-qemu", action="store_true", help="QEMU is /usr/libexec/qemu-kvm, and has no iSCSI driver")
+    modules.add_option(command)
     command.add_argument("--restore", action="store_true", help="also back up the guest and restore it into a new lab")
     command.add_argument("--keep", action="store_true", help="leave the lab running afterwards")
     if not INSTALLED:  # it reads the manual
@@ -499,6 +507,9 @@ def parser():
         command = add("two-hosts", lambda a: two_hosts.run(a, run_command), "test self-fencing with two hosts and a witness")
         add_programs(command)
         two_hosts.add_options(command)
+        command = add("drbd-9", lambda a: drbd_9.run(a, run_command), "upgrade to DRBD 9, and use three replicas")
+        add_programs(command)
+        drbd_9.add_options(command)
     add("instances", lambda arguments: instances.require_single(current()), "fail if a guest has more than one qemu process")
     command = add("check", check, "whether a lab can come up here")
     command.add_argument("--memory-mib", type=int, default=LAB_MIB)

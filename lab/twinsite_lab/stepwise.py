@@ -7,24 +7,25 @@ import tempfile
 import time
 from collections.abc import Callable, Sequence
 from pathlib import Path
-from typing import Any
+from typing import Any, TypeVar
 
 from . import instances
 from .features.lab import Lab
 from .layout import CACHE, LabError
 
-Step = Callable[[Lab], None]
+AnyLab = TypeVar("AnyLab", bound=Lab)
+Step = Callable[[AnyLab], None]
 LabCommand = Callable[[list[str]], None]
 
 
-def add_options(command: argparse.ArgumentParser, name: str, steps: Sequence[Step]) -> None:
+def add_options(command: argparse.ArgumentParser, name: str, steps: Sequence[Step[AnyLab]]) -> None:
     command.add_argument("--step", action="append", choices=[step.__name__ for step in steps], help="may be repeated")
     command.add_argument("--keep", action="store_true", help="leave the lab running afterwards")
     command.add_argument("--reuse", action="store_true", help="use the lab that was kept")
     command.add_argument("--logs", type=Path, default=CACHE / f"failed-{name}", help="directory for the logs of failures")
 
 
-def selected(arguments: argparse.Namespace, steps: Sequence[Step]) -> list[Step]:
+def selected(arguments: argparse.Namespace, steps: Sequence[Step[AnyLab]]) -> list[Step[AnyLab]]:
     return [step for step in steps if step.__name__ in (arguments.step or [step.__name__])]
 
 
@@ -36,7 +37,7 @@ def boot(arguments: argparse.Namespace, lab_command: LabCommand, machines: dict[
         lab_command(["up", *options, f"--topology={layout.name}", f"--owner={owner}", *given])
 
 
-def play(arguments: argparse.Namespace, lab_command: LabCommand, lab: Lab, steps: Sequence[Step]) -> None:
+def play(arguments: argparse.Namespace, lab_command: LabCommand, lab: AnyLab, steps: Sequence[Step[AnyLab]]) -> None:
     try:
         for step in steps:
             print(f"\n== {step.__name__}", flush=True)

@@ -86,7 +86,8 @@ class Hosts:
         return {node.attrib["name"] for node in self.status().iterfind("./nodes/node[@online='true'][@pending='false']")}
 
     def mirrors_in_sync(self) -> bool:
-        return set(remote.call(self.admin, "drbdadm dstate all").stdout.split()) == {"UpToDate/UpToDate"}
+        states = remote.call(self.admin, "drbdadm dstate all").stdout.split()
+        return bool(states) and all("/" in line and set(line.split("/")) == {"UpToDate"} for line in states)
 
     def settle(self) -> None:
         remote.call(self.admin, "crm_resource --wait --timeout=600s", timeout=660)
@@ -126,5 +127,5 @@ class Hosts:
         shutil.copytree(STATE / "console", directory / "console", dirs_exist_ok=True)
         for node in self.layout.nodes.values():
             with contextlib.suppress(LabError):
-                line = "crm_mon -1rfA; cat /proc/drbd /var/log/libvirt/qemu/*.log /var/log/pacemaker/pacemaker.log"
+                line = "crm_mon -1rfA; drbdadm status; cat /proc/drbd /var/log/libvirt/qemu/*.log /var/log/pacemaker/pacemaker.log"
                 files.write(directory / f"{node.name}.log", remote.call(node, line, check=False).stdout)

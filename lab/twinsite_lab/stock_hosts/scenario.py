@@ -5,7 +5,7 @@ import json
 import os
 import re
 
-from .. import stepwise
+from .. import modules, stepwise
 from ..features.lab import Lab, require
 from ..layout import SOURCE, current
 from ..qemu import emulator
@@ -23,6 +23,7 @@ EXPLAINED_DENIALS = (
 
 def add_options(command: argparse.ArgumentParser) -> None:
     command.add_argument("--suite", default=os.environ.get("TWINSITE_SUITE"), help="Debian release of the hosts, as for up")
+    modules.add_option(command)
     stepwise.add_options(command, "stock-hosts", STEPS)
 
 
@@ -45,5 +46,7 @@ def run(arguments: argparse.Namespace, lab_command: stepwise.LabCommand) -> None
         machines = json.loads((SOURCE / "config/stock-hosts.json").read_text())
         machines["nodes"] = {name: machines["nodes"][name] for name in HOSTS}
         stepwise.boot(arguments, lab_command, machines, "--qemu", "--full")
+        if arguments.modules:
+            modules.install(arguments.modules, current().nodes.values())
     lab = Lab(Hosts(current(), Page("")), guest)
     stepwise.play(arguments, lab_command, lab, [Lab.reconnect, *stepwise.selected(arguments, STEPS), apparmor])
