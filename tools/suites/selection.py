@@ -5,6 +5,7 @@ from dataclasses import dataclass
 
 SHARD_MINUTES = 50  # leaves time for the build within an hour
 SLICE_MINUTES = 10
+MARGIN = 1.25  # for machines that are slower than the estimates
 
 
 @dataclass(frozen=True)
@@ -21,9 +22,10 @@ SUITES = [
     Suite("unit", ".", 0, default=True),
     Suite("host", "host ", 3, default=True),
     Suite("conformance", "host .*Ocf", 2),
+    Suite("quick-start", "quick-start ", default=True),
+    Suite("storage-kinds", r"contract contract\.storage_kinds", default=True),
     Suite("truth", "host .*Truth", 0),
     Suite("truth-sample", "host .*Truth.*(apc_rpdu2|eaton_g3|netio_json)", 2, default=True),
-    Suite("quick-start", "quick-start ", default=True),
     Suite("cluster", "cluster "),
     Suite("scenarios", "scenarios "),
     Suite("qemu-hosts", r"scenarios (host\.xen|cluster\.stock_hosts)"),
@@ -42,15 +44,15 @@ MINUTES = {name: minutes for minutes, names in {
     2: "truth-sample mirror_surroundings systemd_majority systemd_arbitrated multipath_host",
     3: "frozen_guest nfs_agents",
     5: "demonstration restored_vms",
-    7: "unit quick_start storage_network_daemon policies",
+    7: "storage_network_daemon policies",
     8: "one_writer systemd cold_start vip_takeover",
     10: "automation conformance takeover fencing storage_thin",
     12: "mirror site_actions losses storage_thick target_moves volumes",
-    15: "host truth weekly vm_migration recovery tpm_reservations datastore_images",
-    20: "minimal_qemu load remote power xen vmware",
+    15: "unit quick_start storage_kinds truth weekly vm_migration recovery tpm_reservations datastore_images",
+    20: "host minimal_qemu load remote power xen vmware",
     25: "console by_hand_pcs by_hand_crm life_cycle isolation deploy disk_moves fuzz",
     30: "networks_backups safety second_fault multipath package campaign",
-    45: "two_hosts stock_hosts long_outage one_fault planned_work arbitrated sanitize upgrade upgrade-release",
+    45: "drbd_9 two_hosts stock_hosts long_outage one_fault planned_work arbitrated sanitize upgrade upgrade-release",
 }.items() for name in names.split()}
 UNKNOWN_MINUTES = 30
 
@@ -84,6 +86,10 @@ def all_pieces(labels: dict[str, str]) -> list[Piece]:
 
 def minutes_of(pieces: list[Piece]) -> int:
     return sum(piece.minutes for piece in pieces)
+
+
+def fits(piece: Piece, seconds: float) -> bool:
+    return piece.minutes * 60 * MARGIN <= seconds
 
 
 def divide(pieces: list[Piece], count: int) -> list[list[Piece]]:

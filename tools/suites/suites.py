@@ -97,6 +97,8 @@ def parse_options() -> argparse.Namespace:
     part.add_argument("--shard", type=shard_option, metavar="I/N", help="run one of N parts of --all")
     part.add_argument("--slice", action="store_true", help="run the slice of the longer suites that CI runs for this commit")
     part.add_argument("--suite", action="append", choices=[suite.name for suite in SUITES], help="run only these suites")
+    parser.add_argument("--finish-by", type=int, metavar="UNIX_TIME",
+                        help="after the first suite, omit those that are not expected to end by then")
     parser.add_argument("--list", action="store_true", help="only print what would run, with estimated durations")
     parser.add_argument("--tree", help=argparse.SUPPRESS)  # the digest from before the build
     parser.add_argument("--check-options", action="store_true", help=argparse.SUPPRESS)
@@ -144,9 +146,12 @@ class Run:
         self.results = of_tests(self.stored, self.reused)
         self.times: list[str] = []
 
-    def execute(self, deadline: float | None) -> str:
+    def execute(self, deadline: float | None, finish_by: int | None) -> str:
         """Returns why the run is incomplete, if it is."""
         for index, piece in enumerate(self.chosen):
+            if index > 0 and finish_by is not None and not selection.fits(piece, finish_by - time.time()):
+                print(f"\n== {piece.title} (about {piece.minutes} min) is omitted for lack of time", flush=True)
+                continue
             later = self.chosen[index + 1:]
             titles = ", ".join([each.title for each in later[:4]] + ["..."] * bool(later[4:]))
             outlook = f"; still to come: {titles} (about {selection.minutes_of(later)} min)" if later else ""
@@ -184,7 +189,7 @@ def main() -> int:
         print(*(f"{each.minutes:4} min  {each.title}" for each in chosen), f"{selection.minutes_of(chosen):4} min", sep="\n")
         return 0
     run, name = Run(options.tree, chosen, options.resume), tree.describe(options.tree)
-    verdict = run.execute(time.monotonic() + SLICE_TIMEOUT if options.slice else None) or run.verdict()
+    verdict = run.execute(time.monotonic() + SLICE_TIMEOUT if options.slice else None, options.finish_by) or run.verdict()
     print(f"\n== summary\n{summary(run.results)}\nDurations: {', '.join(run.times)}")
     if run.reused:
         print(f"Passed earlier on this tree and not repeated: {len(run.reused)}")

@@ -4,12 +4,14 @@ import os
 import subprocess
 import sys
 import tempfile
+import time
 import unittest
 from pathlib import Path
 
 RUNNER = Path(__file__).resolve().parents[3] / "tools/suites/suites.py"
 SKIP = r"printf 'a.cpp:1: Skipped\nneeds FUSE\n[  SKIPPED ] A.b (0 ms)\n'"
-DEFAULT = ["cluster.quick_start", "contract.b", "host.Truth.eaton_g3", "host.c", "unit.a", "unlabelled.d"]
+DEFAULT = ["cluster.quick_start", "contract.b", "contract.storage_kinds", "host.Truth.eaton_g3", "host.c", "unit.a",
+           "unlabelled.d"]
 LONG = ["cluster.policies", "host.Ocf", "host.Truth.other", "host.xen", "moves.e", "scenarios.fencing"]
 LABELS = {"cluster.quick_start": "quick-start", "host.xen": "scenarios"}
 
@@ -48,6 +50,14 @@ class Suites(unittest.TestCase):
         self.assertEqual(self.ran, DEFAULT)
         self.assertIn("every suite has run", self.run_suites(0, "--all"))
         self.assertLess({*DEFAULT, *LONG, "sanitize", "upgrade-release"}, set(self.ran))
+
+    def test_a_suite_that_would_end_too_late_is_omitted_and_named(self):
+        summary = self.run_suites(0, "--finish-by", str(int(time.time()) + 22 * 60), ci="true")
+        self.assertEqual(self.ran, [name for name in DEFAULT if name != "host.c"])
+        self.assertIn("not tested: host,", summary)
+        self.add("unit.bad", "false")
+        self.assertIn("FAILED: unit.bad", self.run_suites(1, "--finish-by", "1"))
+        self.assertEqual(self.ran, ["contract.b", "unit.a", "unit.bad", "unlabelled.d"])
 
     def test_resume_repeats_only_what_did_not_pass(self):
         self.add("unit.bad", r"test -e fixed || ! printf '/x/a.cpp:7: Failure\nFailed\nlost a write\n'")
