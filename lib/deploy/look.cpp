@@ -338,7 +338,10 @@ std::map<std::string, std::string> look_for_programs(process::CommandRunner& run
             versions[program.name] = version_in(*said);
         }
     }
-    versions["loaded DRBD"] = version_in(read_file("/sys/module/drbd/version").value_or(""));
+    if (const auto loaded = read_file("/sys/module/drbd/version");
+        loaded && versions.contains("DRBD")) {
+        versions["loaded DRBD"] = version_in(*loaded);
+    }
     constexpr std::string_view key = "DRBDADM_VERSION=";
     const auto tools = runner.run({drbdadm::command({"--version"}), {}, {}},
                                   Deadline::after(clock, storage_timeout));

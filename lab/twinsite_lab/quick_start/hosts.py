@@ -127,5 +127,5 @@ class Hosts:
         shutil.copytree(STATE / "console", directory / "console", dirs_exist_ok=True)
         for node in self.layout.nodes.values():
             with contextlib.suppress(LabError):
-                line = "crm_mon -1rfA; drbdadm status; cat /proc/drbd /var/log/libvirt/qemu/*.log /var/log/pacemaker/pacemaker.log"
+                line = "crm_mon -1rfA; drbdadm status; cat /var/log/libvirt/qemu/*.log /var/log/pacemaker/pacemaker.log"
                 files.write(directory / f"{node.name}.log", remote.call(node, line, check=False).stdout)

@@ -273,7 +273,7 @@ TEST(ClusterOperations, maintain_refuses_only_what_needs_a_shell) {
     };
     for (const char* command : {"sed -i s|bookworm|trixie| FILE", "sed -i s/a$/b&/;s/c/d/ FILE",
                                 "find /tmp -name old -exec rm {} ;"}) {
-        EXPECT_EQ(error_of(command), "") << command;
+        EXPECT_THAT(error_of(command), HasSubstr("add --yes to proceed")) << command;
     }
     for (const char* command : {"a && b", "a&&b", "a | b", "a; b", "a ; b", "a >log", "a 2>&1",
                                 "a $HOME", "a 'b c'", "a --b=\"c d\"", "A=1 b", "a\nb"}) {

@@ -53,8 +53,8 @@ class Suites(unittest.TestCase):
 
     def test_a_suite_that_would_end_too_late_is_omitted_and_named(self):
         summary = self.run_suites(0, "--finish-by", str(int(time.time()) + 22 * 60), ci="true")
-        self.assertEqual(self.ran, [name for name in DEFAULT if name != "host.c"])
-        self.assertIn("not tested: host,", summary)
+        self.assertEqual(self.ran, [name for name in DEFAULT if name not in ("host.c", "cluster.quick_start")])
+        self.assertIn("not tested: host, conformance, quick-start, truth,", summary)
         self.add("unit.bad", "false")
         self.assertIn("FAILED: unit.bad", self.run_suites(1, "--finish-by", "1"))
         self.assertEqual(self.ran, ["contract.b", "unit.a", "unit.bad", "unlabelled.d"])

@@ -1,6 +1,7 @@
+# shellcheck shell=bash
 # The events are those of DRBD 9.3.3 when it cannot start the resync of a second volume.
 begin two-copies rz1-a
-link() { echo "change connection name:red peer-node-id:1 conn-name:rz2-a connection:$1" >>$replay/events; }
+link() { echo "change connection name:red peer-node-id:1 conn-name:rz2-a connection:$1" >>"${replay:?}/events"; }
 enter 04; agent monitor 8; eventually noted link ^up
 link Disconnecting; enter 13; eventually noted link ^lost
 agent monitor 191; changes # an administrator has ended a connection of long standing
