@@ -1,5 +1,5 @@
 cmake_minimum_required(VERSION 3.25)
-project(twinsite VERSION 0.2.0 LANGUAGES CXX)
+project(twinsite VERSION 0.3.0 LANGUAGES CXX)
 
 include(GNUInstallDirs)
 list(APPEND CMAKE_MODULE_PATH ${PROJECT_SOURCE_DIR}/cmake)
