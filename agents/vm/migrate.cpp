@@ -305,7 +305,7 @@ ocf::Outcome transfer(const Context& context, const Definition& definition, cons
     DiskOutage outage(context, definition, seen);
     auto request = request_for(context.settings, node, daemon_uri, arrive_paused);
     request.in_vain = [&] {
-        return plan.must_yield() || outage.look() || plan.deadline().passed(context.clock);
+        return plan.must_abort() || outage.look() || plan.deadline().passed(context.clock);
     };
     hypervisor::MigrationProgress last;
     const auto migrated = context.migrator.migrate(

@@ -138,6 +138,15 @@ bool PlannedMigration::must_yield() {
     return has_yielded();
 }
 
+bool PlannedMigration::must_abort() {
+    if (cluster_ && context_.settings.hypervisor.starts_with("xen") &&
+        (!cluster_->is_aborted() ||
+         std::ranges::count(member_nodes(cluster_->cib()), target_) > 0)) {
+        return false;
+    }
+    return must_yield();
+}
+
 void PlannedMigration::report(const hypervisor::MigrationProgress& progress) {
     const TimePoint now = context_.clock.now();
     if (!cluster_ || progress.total_bytes == 0 ||

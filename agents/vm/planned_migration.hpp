@@ -27,6 +27,9 @@ public:
     [[nodiscard]] Deadline deadline() const;
     /// Whether the migration has to end so that Pacemaker can do something else.
     [[nodiscard]] bool must_yield();
+    /// The same during the transfer. Xen cannot abort one: the guest would arrive when nobody is
+    /// left to resume it. It therefore yields only if its target has left the cluster.
+    [[nodiscard]] bool must_abort();
     [[nodiscard]] bool has_yielded() const { return !held_up_.empty(); }
     void report(const hypervisor::MigrationProgress& progress);
 

@@ -188,6 +188,25 @@ TEST_F(PlannedMigrations, it_yields_to_recovery_at_once) {
     EXPECT_THAT(held().targets, IsEmpty());
 }
 
+TEST_F(PlannedMigrations, a_xen_transfer_runs_to_its_end) {
+    set("hypervisor", "xen:///system");
+    host.migration_takes = 10min;
+    host.later(100s, [this] { replan(std::string(migration) + fencing); });
+    EXPECT_EQ(perform("migrate_to").code, ExitCode::success);
+    EXPECT_FALSE(is_blocked());
+}
+
+TEST_F(PlannedMigrations, a_xen_transfer_yields_to_the_fencing_of_its_target) {
+    set("hypervisor", "xen:///system");
+    host.migration_takes = 10min;
+    host.later(100s, [this] {
+        node("b").set("in_ccm", "false");
+        replan("<node_action task='reboot' node='b'/>");
+    });
+    expect_kept("so that Pacemaker can fence b");
+    EXPECT_LT(took, 103s);
+}
+
 TEST_F(PlannedMigrations, it_yields_when_it_is_no_longer_wanted) {
     host.migration_takes = 10min;
     host.later(100s, [this] { replan(""); });
