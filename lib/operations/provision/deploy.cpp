@@ -5,6 +5,7 @@
 #include "lib/operations/networks/network_hosts.hpp"
 #include "lib/operations/provision/stages.hpp"
 #include "lib/operations/provision/vm_media.hpp"
+#include "lib/operations/provision/xen_device_model.hpp"
 #include "lib/operations/storage/host_setup.hpp"
 
 #include <twinsite/base/text.hpp>
@@ -172,6 +173,7 @@ private:
             domains.emplace(each.vm.name, each.domain);
         }
         add(deploy::check_requirements(complete, with_planned_bridges(reports), domains));
+        add(check_xen_device_model(env_, topology_, reports, domains));
         add(setup_.checks);
         add(networks_.checks);
         add(check_firewalls());

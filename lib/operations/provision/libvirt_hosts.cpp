@@ -1,5 +1,6 @@
 // Requests to libvirt on the compute hosts.
 #include "lib/operations/provision/vm_design.hpp"
+#include "lib/operations/provision/xen_device_model.hpp"
 
 #include <twinsite/base/file.hpp>
 #include <twinsite/base/scsi_identity.hpp>
@@ -197,8 +198,7 @@ Status check_xen_boot_files(Environment& env, const site::Topology& topology,
                             const site::Xml& domain) {
     const site::Xml* kernel = domain.child("os")->child("kernel");
     deploy::Errand request;
-    request.run = {
-        {"test", "-e", kernel == nullptr ? "/usr/libexec/xen-qemu-system-i386" : kernel->text}, {}};
+    request.run = {{"test", "-e", kernel == nullptr ? xen_device_model : kernel->text}, {}};
     for (const auto& [host, answer] : ask_compute_hosts(env, topology, request)) {
         if (answer && answer->output.exit_code == 1) {
             return fail(ErrorKind::not_installed,

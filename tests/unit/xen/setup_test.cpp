@@ -1,6 +1,7 @@
 // Xen hosts and guests in `deploy`, `vm add` and `check`.
 #include "lib/deploy/xen_host.hpp"
 #include "lib/operations/provision/vm_design.hpp"
+#include "lib/operations/provision/xen_device_model.hpp"
 #include "tests/support/topologies.hpp"
 #include "tests/unit/deploy/scripted_runner.hpp"
 #include "tests/unit/operations/fake_environment.hpp"
@@ -192,6 +193,27 @@ TEST_F(XenSetup, preflight_sees_the_whole_machine_and_names_unsafe_settings) {
     EXPECT_EQ(report.versions["Xen"], "4.17.5");
     EXPECT_THAT(deploy::questions_for(topology, topology.nodes[0]).hypervisors,
                 ::testing::Contains("xen://rz1-b/system"));
+}
+
+TEST_F(XenSetup, preflight_names_the_hosts_whose_apparmor_forbids_hvm_guests) {
+    const std::map<std::string, int> exit_codes{
+        {"rz1-a", 0}, {"rz1-b", 126}, {"rz2-a", 1}, {"rz2-b", 127}};
+    deploy::Reports reports;
+    for (const auto& each : exit_codes) {
+        reports[each.first].xen.dom0 = true;
+    }
+    fake.nodes.on_program = [&](const std::string& node, const deploy::Program& /*program*/) {
+        return process::Output{exit_codes.at(node), "", ""};
+    };
+    for (const auto& [type, verdict] :
+         {std::pair{"hvm", deploy::Verdict::error}, {"pv", deploy::Verdict::warning}}) {
+        const auto checks = check_xen_device_model(
+            fake.env, topology, reports, {{"web", site::xen_domain({"web", type, 256, 1, {}})}});
+        ASSERT_EQ(checks.size(), 1U) << type;
+        EXPECT_EQ(checks[0].node, "rz1-b");
+        EXPECT_EQ(checks[0].verdict, verdict) << type;
+        EXPECT_THAT(checks[0].text, HasSubstr("/etc/apparmor.d/local/usr.sbin.libvirtd"));
+    }
 }
 
 TEST(XenLoad, comes_from_xentop) {
