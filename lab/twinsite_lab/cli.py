@@ -12,12 +12,12 @@ import time
 from pathlib import Path
 from xml.etree import ElementTree
 
-from . import bmc, files, instances, keeper, machine, modules, multipath, network, pdu, power, programs, remote, root, slow, used_disk, witness
+from . import bmc, files, instances, keeper, machine, modules, multipath, network, pdu, power, programs, release_upgrade, remote, root, slow, used_disk, witness
 from . import node as nodes
 from .by_hand import scenario as by_hand
 from .drbd_9 import scenario as drbd_9
 from .features import scenario as features
-from .layout import CACHE, COMMAND, FULL, INSTALLED, NETWORKS, NODE_MIB, QEMU_HOSTS, SOURCE, STATE, STOCK, LabError, Layout, current, fabrics
+from .layout import CACHE, COMMAND, FULL, INSTALLED, NETWORKS, NODE_MIB, QEMU_HOSTS, SOURCE, STATE, STOCK, XEN_HOSTS, LabError, Layout, current, fabrics
 from .life_cycle import scenario as life_cycle
 from .long_outage import scenario as long_outage
 from .qemu import emulator, system
@@ -28,6 +28,7 @@ from .quick_start.recovery import Recovery
 from .real_guest import RealGuests
 from .stock_hosts import scenario as stock_hosts
 from .two_hosts import scenario as two_hosts
+from .xen import cluster as xen_cluster
 
 LAB_MIB = 4096  # four nodes, or two compilers
 QUICK_START_MIB = 6144
@@ -105,6 +106,7 @@ def check(arguments):
 
 def up(arguments):
     began = time.monotonic()
+    arguments.qemu |= arguments.xen
     arguments.stock |= arguments.qemu
     arguments.systemd |= arguments.stock
     arguments.empty |= arguments.systemd
@@ -125,7 +127,9 @@ def up(arguments):
     if arguments.full:
         FULL.touch()
     if arguments.qemu:
-        QEMU_HOSTS.write_text(f"{1 if emulator.has_nested_kvm() else emulator.SLOWDOWN}\n")
+        QEMU_HOSTS.write_text(f"{emulator.slowdown_for(arguments.xen)}\n")
+    if arguments.xen:
+        XEN_HOSTS.touch()
     if arguments.node_mib:
         NODE_MIB.write_text(f"{arguments.node_mib}\n")
     layout = current()
@@ -475,6 +479,7 @@ def parser():
                          help="like --systemd, with Debian's libvirt settings, a bridge and no topology, for `twinsite init`")
     command.add_argument("--qemu", action="store_true",
                          help="like --stock, as qemu machines with Debian's kernel, KVM and AppArmor; needs twinsite's packages")
+    command.add_argument("--xen", action="store_true", help="like --qemu, with Xen instead of KVM")
     command.add_argument("--full", action="store_true", help="the nodes also have multipath-tools, the NFS server, OVMF and swtpm")
     command.add_argument("--owner", type=int, default=0, help="end the lab when this process ends")
     command.add_argument("--for", dest="seconds", type=int, default=4 * 3600, help="end the lab after this many seconds")
@@ -510,6 +515,12 @@ def parser():
         command = add("drbd-9", lambda a: drbd_9.run(a, run_command), "upgrade to DRBD 9, and use three replicas")
         add_programs(command)
         drbd_9.add_options(command)
+        command = add("xen-cluster", lambda a: xen_cluster.run(a, run_command), "run a cluster in dom0 of two Xen hosts")
+        add_programs(command)
+        xen_cluster.add_options(command)
+        command = add("release-upgrade", lambda a: release_upgrade.run(a, run_command), "upgrade the cluster of an earlier release")
+        add_programs(command)
+        release_upgrade.add_options(command)
     add("instances", lambda arguments: instances.require_single(current()), "fail if a guest has more than one qemu process")
     command = add("check", check, "whether a lab can come up here")
     command.add_argument("--memory-mib", type=int, default=LAB_MIB)

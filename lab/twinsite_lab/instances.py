@@ -1,4 +1,4 @@
-"""Counts the qemu processes of each guest, so that a second instance is found even if it never writes."""
+"""Counts the qemu processes or Xen domains of each guest, so that a second instance is found even if it never writes."""
 
 import re
 import time
@@ -7,7 +7,7 @@ from dataclasses import dataclass
 
 from . import node as nodes
 from . import remote
-from .layout import LabError, Layout, Node
+from .layout import XEN_HOSTS, LabError, Layout, Node
 
 NO_MATCH = 1  # exit status of pgrep
 
@@ -16,7 +16,7 @@ NO_MATCH = 1  # exit status of pgrep
 class Instance:
     guest: str
     node: str
-    pid: int
+    pid: int  # or the ID of a Xen domain
     incoming: bool  # started as the destination of a live migration
 
 
@@ -26,10 +26,18 @@ def parse(node: str, listing: str) -> set[Instance]:
     return {Instance(line[2], node, int(line[1]), " -incoming " in line[0]) for line in found}
 
 
+def parse_domains(node: str, listing: str) -> set[Instance]:
+    """LISTING is the output of `xl list`. The destination of a migration is paused, and a dying domain has no name."""
+    found = re.finditer(r"^(\w\S*) +([1-9]\d*) +\d+ +\d+ +(\S{6}) ", listing, re.MULTILINE)
+    return {Instance(line[1], node, int(line[2]), "p" in line[3]) for line in found}
+
+
 def on_node(node: Node) -> set[Instance]:
     """Raises LabError if the node runs and cannot be queried."""
     if nodes.state_of(node) != "on":
         return set()
+    if XEN_HOSTS.exists():
+        return parse_domains(node.name, remote.call(node, "exec xl list", timeout=20).stdout)
     done = remote.call(node, "exec pgrep --list-full '^qemu-(system|kvm)'", timeout=20, check=False)
     if done.returncode not in (0, NO_MATCH):
         raise LabError(f"cannot list the qemu processes of {node.name}: {done.stderr.strip()}")

@@ -27,6 +27,7 @@ GUEST_ADDRESS = "192.0.2.10"  # of the Debian guest
 STOCK = STATE / "stock"  # exists if the nodes keep Debian's settings and have no twinsite configuration
 FULL = STATE / "full"  # exists if the nodes have the packages of the optional features
 QEMU_HOSTS = STATE / "qemu"  # exists if the nodes are qemu machines, and holds their slowdown()
+XEN_HOSTS = STATE / "xen"  # exists if those machines boot Xen
 POOL_DISK = "pool"
 OWN_DISK = 15  # the last of the sixteen disks that user-mode Linux has; the LUNs' come from 0 on
 

@@ -65,10 +65,11 @@ endforeach()
 add_test(NAME cluster.long_outage COMMAND ${PROJECT_SOURCE_DIR}/lab/lab long-outage --build ${PROJECT_BINARY_DIR})
 add_test(NAME cluster.two_hosts COMMAND ${PROJECT_SOURCE_DIR}/lab/lab two-hosts --build ${PROJECT_BINARY_DIR})
 add_test(NAME cluster.minimal_qemu COMMAND ${PROJECT_SOURCE_DIR}/lab/lab quick-start --minimal-qemu --build ${PROJECT_BINARY_DIR})
-add_test(NAME cluster.stock_hosts COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/stock-hosts)
+add_test(NAME cluster.stock_hosts COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/qemu-hosts stock-hosts)
+add_test(NAME cluster.xen_cluster COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/qemu-hosts xen-cluster)
 add_test(NAME cluster.drbd_9 COMMAND ${PROJECT_SOURCE_DIR}/lab/lab drbd-9 --build ${PROJECT_BINARY_DIR})
 set_tests_properties(cluster.drbd_9 PROPERTIES SKIP_RETURN_CODE 77)
-set_tests_properties(cluster.minimal_qemu cluster.stock_hosts cluster.drbd_9
+set_tests_properties(cluster.minimal_qemu cluster.stock_hosts cluster.xen_cluster cluster.drbd_9
                      PROPERTIES LABELS scenarios TIMEOUT 14400 RUN_SERIAL TRUE)
 set_tests_properties(cluster.long_outage cluster.planned_work cluster.one_fault cluster.by_hand_pcs cluster.by_hand_crm
                      cluster.two_hosts PROPERTIES LABELS scenarios TIMEOUT 9000 RUN_SERIAL TRUE)

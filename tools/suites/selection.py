@@ -28,13 +28,13 @@ SUITES = [
     Suite("truth-sample", "host .*Truth.*(apc_rpdu2|eaton_g3|netio_json)", 2, default=True),
     Suite("cluster", "cluster "),
     Suite("scenarios", "scenarios "),
-    Suite("qemu-hosts", r"scenarios (host\.xen|cluster\.stock_hosts)"),
+    Suite("qemu-hosts", r"scenarios (host\.xen|cluster\.stock_hosts|cluster\.xen_cluster)"),
     Suite("moves", "moves "),
     Suite("vmware", commands=("./run vmware",)),
     Suite("sanitize", commands=("./run sanitize",)),
     Suite("fuzz", commands=("./run fuzz",)),
     Suite("packages", commands=("./run package bookworm && ./run autopkgtest", "./run package trixie")),
-    Suite("upgrades", "upgrade", commands=("./run upgrade", "./run upgrade-release")),
+    Suite("upgrades", "upgrade", commands=("./run upgrade", "./run upgrade-release", "./run upgrade-release 0.1.0")),
     Suite("campaign", commands=("./run campaign",)),
 ]
 
@@ -52,7 +52,7 @@ MINUTES = {name: minutes for minutes, names in {
     20: "unit host quick_start minimal_qemu load remote power xen vmware",
     25: "console by_hand_pcs by_hand_crm life_cycle isolation deploy disk_moves fuzz",
     30: "networks_backups safety second_fault multipath package campaign",
-    45: "drbd_9 two_hosts stock_hosts long_outage one_fault planned_work arbitrated sanitize upgrade upgrade-release",
+    45: "drbd_9 two_hosts stock_hosts xen_cluster long_outage one_fault planned_work arbitrated sanitize upgrade upgrade-release",
 }.items() for name in names.split()}
 UNKNOWN_MINUTES = 30
 

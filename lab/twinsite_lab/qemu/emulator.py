@@ -9,12 +9,17 @@ from ..mirror import apt_options, mirror
 from ..process import run
 
 SLOWDOWN = 2  # of a host that runs a cluster without hardware virtualization
+XEN_SLOWDOWN = 4  # each system call of a PV domain flushes the emulator's TLB twice
 SLOW_CLOCK = SOURCE / "qemu/slow-clock.c"
 
 
 def has_nested_kvm() -> bool:
     nested = Path("/sys/module").glob("kvm_*/parameters/nested")
     return os.access("/dev/kvm", os.R_OK | os.W_OK) and any(file.read_text().strip() in ("1", "Y") for file in nested)
+
+
+def slowdown_for(xen: bool) -> int:
+    return 1 if has_nested_kvm() else XEN_SLOWDOWN if xen else SLOWDOWN
 
 
 def slow_clock(slowdown: int) -> Path:

@@ -6,7 +6,7 @@ from contextlib import ExitStack
 from pathlib import Path
 
 from .. import network
-from ..layout import ALL_NETWORKS, QEMU_HOSTS, SOURCE, STATE, Node, fabrics, slowdown
+from ..layout import ALL_NETWORKS, QEMU_HOSTS, SOURCE, STATE, XEN_HOSTS, Node, fabrics, slowdown
 from . import emulator
 
 
@@ -14,6 +14,8 @@ def processor(node: Node) -> list[str]:
     """The emulated hosts differ, so that guests need a CPU baseline."""
     if slowdown() == 1:
         return ["-accel", "kvm", "-cpu", "host"]
+    if XEN_HOSTS.exists():
+        return ["-accel", "tcg,tb-size=1024", "-cpu", "qemu64,+npt"]
     # With one thread for both CPUs, qemu delivers interrupts to a nested guest twice.
     return ["-accel", "tcg,tb-size=1024,thread=multi", "-cpu", "EPYC,+svm,+npt" + ",-sha-ni,-rdseed" * (node.number % 2)]
 
@@ -28,7 +30,7 @@ def command(node: Node, own_disk: Path, sockets: ExitStack) -> tuple[list[str], 
     """The command line, and the descriptors of the cables, which it must inherit."""
     words = [
         *emulator.command(emulator.with_nested_guests(), f"twinsite-{node.name}", node.memory_mib, slowdown()),
-        *processor(node), "-smp", "2",
+        *processor(node), "-smp", "1" if XEN_HOSTS.exists() else "2",
         "-machine", "q35,smm=off", "-rtc", f"base={time_of_day()},clock=vm", "-device", "i6300esb", "-device", "virtio-rng",
         *emulator.share(STATE, "state", writable=True), *emulator.share(SOURCE / "node", "source"), *emulator.disk(own_disk),
     ]  # fmt: skip

@@ -6,19 +6,20 @@ from pathlib import Path
 
 from .. import addresses, files, witness
 from ..cache import cached
-from ..layout import ALL_NETWORKS, STATE, Layout, Node, fabrics
+from ..layout import ALL_NETWORKS, STATE, XEN_HOSTS, Layout, Node, fabrics
 from ..mirror import apt_options, mirror
 from ..node import own_disk
 from ..process import run
 from ..quick_start import image, page
+from . import dom0
 
-BASE = "linux-image-amd64 systemd-sysv udev dbus apparmor openssh-server mdadm firewalld grub-pc-bin jq".split()
-# What the pages of the optional features add.
-FEATURES = "open-iscsi multipath-tools nfs-kernel-server sqlite3".split()
+BASE = "linux-image-amd64 systemd-sysv udev dbus apparmor openssh-server grub-pc-bin jq".split()
+# Of the KVM hosts: what gets in a cluster's way, and what the pages of the optional features add.
+FEATURES = "mdadm firewalld open-iscsi multipath-tools nfs-kernel-server sqlite3".split()
 # Recommended packages for desktops and clouds, and a time service that would find no server.
 UNWANTED = "qemu-system-gui virt-viewer python3-boto3 python3-azure python3-googleapi systemd-timesyncd"
 # No test needs them, and they are slow under emulation.
-MASKED = "apt-daily.timer apt-daily-upgrade.timer man-db.timer openntpd pcsd pcsd-ruby".split()
+MASKED = "apt-daily.timer apt-daily-upgrade.timer man-db.timer exim4 openhpid openntpd pcsd pcsd-ruby".split()
 # Without random addresses, the emulator translates a library only once.
 KERNEL_OPTIONS = "console=ttyS0 quiet net.ifnames=0 mitigations=off no_timer_check cryptomgr.notests tsc=reliable norandmaps"
 FILE_SYSTEM_MIB = 6144
@@ -49,8 +50,8 @@ WantedBy=multi-user.target
 """
 
 
-def install_line() -> str:
-    return next(line.strip() for line in re.sub(r" *\\\n *", " ", page.PATH.read_text()).splitlines() if "apt install" in line)
+def install_line(manual: Path = page.PATH) -> str:
+    return next(line.strip() for line in re.sub(r" *\\\n *", " ", manual.read_text()).splitlines() if "apt install" in line)
 
 
 def bootstrap(tree: Path, suite: str, packages: list[str]) -> None:
@@ -66,9 +67,10 @@ def bootstrap(tree: Path, suite: str, packages: list[str]) -> None:
     shutil.rmtree(settings)
 
 
-def ensure(suite: str) -> Path:
+def ensure(suite: str, with_xen: bool) -> Path:
     """Everything but twinsite."""
-    packages = BASE + FEATURES + [word for word in install_line().split()[2:] if "/" not in word]
+    packages = BASE + (install_line(page.PATH.with_name("xen.md")).split()[2:] if with_xen else FEATURES)
+    packages += [word for word in install_line().split()[2:] if "/" not in word]
     return cached(f"qemu-host-{suite}", [*packages, repr(SETTINGS)], lambda tree: bootstrap(tree, suite, packages))
 
 
@@ -120,12 +122,17 @@ def configure(tree: Path, layout: Layout, node: Node) -> None:
 
 def make_disks(layout: Layout, suite: str, packages: Path) -> None:
     tree = STATE / "tree"
-    run("cp", "-a", "--no-target-directory", ensure(suite), tree, timeout=1800)
+    run("cp", "-a", "--no-target-directory", ensure(suite, XEN_HOSTS.exists()), tree, timeout=1800)
     install_twinsite(tree, packages)
     run("chroot", tree, "systemctl", "mask", *MASKED)
-    files.write(tree / "boot/lab.cfg", f"linux /vmlinuz root=/dev/vda1 ro {KERNEL_OPTIONS}\ninitrd /initrd.img\nboot\n")
+    kernel = f"/vmlinuz root=/dev/vda1 ro {KERNEL_OPTIONS}"
+    commands = f"linux {kernel}\ninitrd /initrd.img\nboot\n"
+    if XEN_HOSTS.exists():
+        dom0.configure(tree)
+        commands = dom0.boot_commands(tree, kernel)
+    files.write(tree / "boot/lab.cfg", commands)
     run("chroot", tree, "grub-mkimage", "--format=i386-pc", "--prefix=(hd0,msdos1)/boot", "--config=/boot/lab.cfg",
-        "--output=/boot/core.img", "biosdisk", "part_msdos", "ext2", "linux")  # fmt: skip
+        "--output=/boot/core.img", "biosdisk", "part_msdos", "ext2", "linux", "multiboot2", "gzio")  # fmt: skip
     loader = (tree / "usr/lib/grub/i386-pc/boot.img").read_bytes()
     for node in layout.nodes.values():
         configure(tree, layout, node)

@@ -1,6 +1,6 @@
 """The VM agent with a PV guest on real Xen (docs/admin/xen.md).
 
-Emulation is too slow for a cluster, so this calls the agents as Pacemaker would. The guest is on a multipath LUN with
+An emulated cluster is slow, so this calls the agents as Pacemaker would. The guest is on a multipath LUN with
 grants, which both hosts present. Disks that they share take the place of DRBD.
 """
 

@@ -34,6 +34,14 @@ class Instances(unittest.TestCase):
                    "4 /usr/bin/qemu-system-x86_64 -S -machine none\n")
         self.assertEqual(instances.parse("c", listing), {ARRIVED})
 
+    def test_a_xen_listing_names_guests_and_ignores_dom0(self):
+        listing = ("Name          ID   Mem VCPUs\tState\tTime(s)\n"
+                   "Domain-0       0  1024     1     r-----     812.4\n"
+                   "(null)         1     0     1     --psrd       9.0\n"
+                   "web           12   256     1     -b----      10.2\n"
+                   "db             3   256     0     --p---       0.0\n")
+        self.assertEqual(instances.parse_domains("c", listing), {ARRIVED, Instance("web", "c", 12, False)})
+
     def test_duplicates_are_per_guest(self):
         web = Instance("web", "a", 9, False)
         self.assertEqual(instances.duplicates([FIRST, web]), [])
