@@ -63,8 +63,7 @@ def copy_installed(suite):
 
 def offer(folder, suite):
     """lab/node/boot installs them."""
-    others = ("-dbgsym", "-doc", "-lab", "cockpit-twinsite")
-    packages = [file for file in folder.glob("*.deb") if not file.name.partition("_")[0].endswith(others)]
+    packages = [file for file in folder.glob("*.deb") if file.name.partition("_")[0] in PACKAGES]
     if not packages:
         raise LabError(f"there are no packages of twinsite for Debian {suite} in {folder}"
                        + ("" if INSTALLED else f": ./run package {suite}"))  # fmt: skip

@@ -2,13 +2,15 @@
 
 import dataclasses
 import sys
+import tempfile
 import unittest
 from pathlib import Path
+from unittest import mock
 
 sys.dont_write_bytecode = True
 sys.path.insert(0, str(Path(__file__).resolve().parents[3] / "lab"))
 
-from twinsite_lab import instances  # noqa: E402
+from twinsite_lab import instances, programs  # noqa: E402
 from twinsite_lab.instances import Instance  # noqa: E402
 from twinsite_lab.layout import LabError  # noqa: E402
 from twinsite_lab.quick_start import page  # noqa: E402
@@ -26,6 +28,16 @@ def second_instances(*rounds):
     for seen in rounds:
         census.record(seen)
     return census.second_instances
+
+
+class Packages(unittest.TestCase):
+    def test_the_nodes_get_only_those_of_the_quick_start(self):
+        wanted = {"twinsite", "resource-agents-twinsite", "fence-agents-netpdu"}
+        with tempfile.TemporaryDirectory() as directory, mock.patch.object(programs, "STATE", Path(directory)):
+            for name in (*wanted, "libtwinsite-dev", "twinsite-dbgsym", "cockpit-twinsite"):
+                Path(directory, f"{name}_1_amd64.deb").touch()
+            programs.offer(Path(directory), "bookworm")
+            self.assertEqual({file.name.partition("_")[0] for file in programs.stage("bookworm").rglob("*.deb")}, wanted)
 
 
 class Instances(unittest.TestCase):
