@@ -34,11 +34,9 @@ class Release010 : public RecordedRelease {
     [[nodiscard]] std::string version() const override { return "0.1.0"; }
 };
 
-class EachRelease : public RecordedRelease, public ::testing::WithParamInterface<std::string> {
-    [[nodiscard]] std::string version() const override { return GetParam(); }
-};
-INSTANTIATE_TEST_SUITE_P(Since010, EachRelease, ::testing::Values("0.1.0", "0.2.0"),
-                         [](const auto& each) { return join(split(each.param, "."), "_"); });
+class EachRelease : public SeveralReleases {};
+INSTANTIATE_TEST_SUITE_P(Since010, EachRelease, ::testing::Values("0.1.0", "0.2.0", "0.3.0"),
+                         release_name);
 
 TEST_P(EachRelease, interface_is_a_subset_of_the_current_one) {
     const std::string here = "/source/tests/contract/compatibility";

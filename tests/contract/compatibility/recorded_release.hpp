@@ -4,6 +4,8 @@
 #include "tests/support/twinsite_run.hpp"
 
 #include <twinsite/base/file.hpp>
+#include <twinsite/base/text.hpp>
+#include <twinsite/cluster/configuration.hpp>
 
 namespace twinsite::testing {
 
@@ -29,6 +31,18 @@ protected:
         EXPECT_EQ(done.exit_code, 0) << done.out << done.err;
         return done.out;
     }
+    site::Xml stored_cib(const std::string& name) {
+        return cluster::parse_xml(succeeds("zcat " + name + ".xml.gz")).value();
+    }
 };
+
+class SeveralReleases : public RecordedRelease, public ::testing::WithParamInterface<std::string> {
+protected:
+    [[nodiscard]] std::string version() const override { return GetParam(); }
+};
+
+inline std::string release_name(const ::testing::TestParamInfo<std::string>& release) {
+    return join(split(release.param, "."), "_");
+}
 
 } // namespace twinsite::testing

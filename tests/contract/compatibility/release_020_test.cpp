@@ -8,7 +8,6 @@
 
 #include <twinsite/arbiter/self_fencing.hpp>
 #include <twinsite/backup/provenance.hpp>
-#include <twinsite/cluster/configuration.hpp>
 #include <twinsite/hypervisor/definition.hpp>
 #include <twinsite/multipath/host.hpp>
 #include <twinsite/site/backup_schedule.hpp>
@@ -25,16 +24,10 @@ using ::testing::ElementsAre;
 using ::testing::Gt;
 using ::testing::Pair;
 
-class Release020 : public RecordedRelease {
-protected:
-    [[nodiscard]] std::string version() const override { return "0.2.0"; }
+class Since020 : public SeveralReleases {};
+INSTANTIATE_TEST_SUITE_P(Releases, Since020, ::testing::Values("0.2.0", "0.3.0"), release_name);
 
-    site::Xml stored_cib(const std::string& name) {
-        return cluster::parse_xml(succeeds("zcat " + name + ".xml.gz")).value();
-    }
-};
-
-TEST_F(Release020, an_interrupted_command_is_listed_and_resumes) {
+TEST_P(Since020, an_interrupted_command_is_listed_and_resumes) {
     if (!std::filesystem::exists("/dev/loop-control")) {
         GTEST_SKIP() << "loop devices are not available";
     }
@@ -57,7 +50,7 @@ TEST_F(Release020, an_interrupted_command_is_listed_and_resumes) {
         "Remove cyan: failed\nrz1-a: synchronize the configuration files\nfailed ok\n[1,2]\n");
 }
 
-TEST_F(Release020, backup_info) {
+TEST_P(Since020, backup_info) {
     succeeds("tar -xf backup.tar.gz");
     auto session = backup::Session::open("here", {twinsite_program(), "session"}, version());
     ASSERT_TRUE(session) << session.error().message;
@@ -65,7 +58,7 @@ TEST_F(Release020, backup_info) {
     EXPECT_EQ(backup::provenance_of(store, store.manifest(1).value()).consistency, "stopped");
 }
 
-TEST_F(Release020, witness_counter) {
+TEST_P(Since020, witness_counter) {
     auto state = witness::read_answer(stored("etcd.json"), "twinsite/metro/").value().state;
     const arbiter::Continuity continuity(scratch.path() / "witness-counter", "solo",
                                          {"http://127.0.0.1:2379"});
@@ -74,20 +67,20 @@ TEST_F(Release020, witness_counter) {
     EXPECT_TRUE(continuity.is_rolled_back(state));
 }
 
-TEST_F(Release020, watchdog_state) {
+TEST_P(Since020, watchdog_state) {
     const auto state = arbiter::read_watchdog_state(scratch.path() / "watchdog").value();
     EXPECT_EQ(state.device, "/dev/watchdog1");
     EXPECT_EQ(arbiter::text_of(state), stored("watchdog"));
 }
 
-TEST_F(Release020, domain_metadata) {
+TEST_P(Since020, domain_metadata) {
     const std::string text = stored("running-domain.xml");
     EXPECT_THAT(hypervisor::parse_definition(text).value().started_with,
                 ElementsAre(Pair("vda", "/dev/drbd0")));
     EXPECT_TRUE(hypervisor::carries_mark(xml::root_of(xml::parse(text).value()), "vm_rot"));
 }
 
-TEST_F(Release020, watched_paths) {
+TEST_P(Since020, watched_paths) {
     const std::string disk = scratch.write("disk", std::string(4096, 'x'));
     succeeds("sed -i s,/dev/drbd0," + disk + ", vm-vm_rot.paths");
     const vm::WatchedPaths paths(
@@ -99,7 +92,7 @@ TEST_F(Release020, watched_paths) {
     EXPECT_FALSE(paths.respond());
 }
 
-TEST_F(Release020, multipath_records) {
+TEST_P(Since020, multipath_records) {
     succeeds("tar -xf multipath.tar.gz && cp -r run recorded");
     process::SystemCommandRunner runner;
     SystemClock clock;
@@ -113,7 +106,7 @@ TEST_F(Release020, multipath_records) {
     succeeds("diff -r run recorded");
 }
 
-TEST_F(Release020, disk_move_and_backup_time_in_the_cib) {
+TEST_P(Since020, disk_move_and_backup_time_in_the_cib) {
     const site::Xml cib = stored_cib("disk-move");
     const auto move =
         site::disk_move_in("rot", site::mark_of(cib, "rot")).value_or(site::DiskMove{});
@@ -122,7 +115,7 @@ TEST_F(Release020, disk_move_and_backup_time_in_the_cib) {
     EXPECT_THAT(site::last_backups(cib), ElementsAre(Pair("rot", Gt(1'700'000'000))));
 }
 
-TEST_F(Release020, lease_in_the_cib) {
+TEST_P(Since020, lease_in_the_cib) {
     site::Xml cib = stored_cib("lease");
     ASSERT_NE(to_text(cib).find("Stopped"), std::string::npos);
     operations::remove_leased(
@@ -130,7 +123,7 @@ TEST_F(Release020, lease_in_the_cib) {
     EXPECT_EQ(to_text(cib).find("Stopped"), std::string::npos);
 }
 
-TEST_F(Release020, shutdown_in_the_cib) {
+TEST_P(Since020, shutdown_in_the_cib) {
     const site::Xml cib = stored_cib("shutdown");
     EXPECT_EQ(site::power_attribute(cib, "rz2-a", site::drained_by_attribute), "shutdown");
     EXPECT_EQ(site::power_attribute(cib, "rz2-a", site::shutdown_attribute), "corosync pacemaker");
