@@ -52,7 +52,8 @@ MINUTES = {name: minutes for minutes, names in {
     20: "unit host quick_start minimal_qemu load remote power xen vmware",
     25: "console by_hand_pcs by_hand_crm life_cycle isolation deploy disk_moves fuzz",
     30: "networks_backups safety second_fault multipath package campaign",
-    45: "drbd_9 two_hosts stock_hosts xen_cluster long_outage one_fault planned_work arbitrated sanitize upgrade upgrade-release",
+    45: "drbd_9 two_hosts stock_hosts long_outage one_fault planned_work arbitrated sanitize upgrade upgrade-release",
+    75: "xen_cluster",
 }.items() for name in names.split()}
 UNKNOWN_MINUTES = 30
 
@@ -101,7 +102,9 @@ def divide(pieces: list[Piece], count: int) -> list[list[Piece]]:
 
 
 def fewest_parts(pieces: list[Piece], limit: int) -> int:
-    return next((count for count in range(1, len(pieces)) if max(map(minutes_of, divide(pieces, count))) <= limit), len(pieces))
+    """A piece that takes longer than LIMIT gets a part of its own."""
+    return next((count for count in range(1, len(pieces))
+                 if all(len(part) == 1 or minutes_of(part) <= limit for part in divide(pieces, count))), len(pieces))
 
 
 def slices(pieces: list[Piece]) -> list[list[Piece]]:
