@@ -4,6 +4,7 @@
 #include <twinsite/deploy/chap_secret.hpp>
 #include <twinsite/deploy/first_topology.hpp>
 #include <twinsite/deploy/node_files.hpp>
+#include <twinsite/deploy/recommended.hpp>
 
 #include <fmt/format.h>
 
@@ -19,9 +20,6 @@ constexpr std::int64_t reserved_volume_mib = 16;
 constexpr std::int64_t smallest_pool_mib = 64;
 constexpr std::int64_t first_mirror_port = 7789;
 constexpr std::int64_t xen_overhead_mib = 128;
-constexpr std::int64_t first_max_downtime_ms = 2000;
-constexpr std::int64_t first_failback_delay_s = 120;
-constexpr std::int64_t first_verify_days = 30;
 
 template <typename... Arguments>
 auto unsuitable(fmt::format_string<Arguments...> format, Arguments&&... arguments) {
@@ -241,7 +239,7 @@ Status complete_luns(site::Topology& topology, const Reports& reports,
                               lun.home);
         }
         lun.name += pair == 0 ? "" : fmt::format("-{}", pair + 1);
-        lun.mirror.resync_priority = 1;
+        lun.mirror.resync_priority = recommended::resync_priority;
         lun.volumes = {{.name = "reserved",
                         .size_mib = reserved_volume_mib,
                         .device = fmt::format("/dev/drbd{}", index),
@@ -250,7 +248,7 @@ Status complete_luns(site::Topology& topology, const Reports& reports,
         lun.target.grant_port += fabrics.empty() ? 0 : index; // the LUNs share their portals
         lun.mirror.port = first_mirror_port + index++;
         lun.mirror.secret_file = mirror_secret_file;
-        lun.mirror.verify_days = first_verify_days;
+        lun.mirror.verify_days = recommended::verify_days;
         lun.target.chap_secret_file = generated_chap_file;
         lun.target.chap_user = lun.name;
         // The prefix of the names that LIO's own tools generate.
@@ -369,9 +367,9 @@ Result<site::Topology> complete_topology(site::Topology topology, const Reports&
     if (!topology.xen()) {
         topology.migration.encrypt = true;
         topology.migration.auto_converge = true;
-        topology.migration.max_downtime_ms = first_max_downtime_ms;
+        topology.migration.max_downtime_ms = recommended::max_downtime_ms;
     }
-    topology.policy.failback_delay = first_failback_delay_s;
+    topology.policy.failback_delay = recommended::failback_delay_s;
     topology.policy.spread_volumes = true;
     topology.policy.pdu_before_bmc = std::ranges::any_of(
         topology.nodes, [](const site::Node& node) { return node.bmc && !node.power.empty(); });

@@ -1,6 +1,7 @@
 #include "lib/deploy/disks.hpp"
 
 #include <twinsite/base/snapshot_conventions.hpp>
+#include <twinsite/deploy/recommended.hpp>
 #include <twinsite/deploy/thin_pool.hpp>
 #include <twinsite/site/pool_layout.hpp>
 
@@ -13,8 +14,6 @@ namespace twinsite::deploy {
 namespace {
 
 constexpr const char* thin_pool_name = "twinsite";
-/// Below the usage at which backups lose their bases, even when every volume is full.
-constexpr std::int64_t first_commit_percent = 75;
 constexpr std::int64_t snapshot_share_percent = 20;
 /// The rest of the volume group remains for extending or repairing the pool.
 constexpr std::int64_t group_share_percent = 95;
@@ -63,7 +62,7 @@ Result<Step> plan_thin_pool(const site::Node& node, Lvm& lvm) {
 
 site::Topology with_thin_pools(site::Topology topology, const Reports& reports) {
     constexpr std::int64_t extent_mib = 4;
-    topology.policy.thin_commit_percent = first_commit_percent;
+    topology.policy.thin_commit_percent = recommended::thin_commit_percent;
     for (site::Node& node : topology.nodes) {
         const auto& pools = reports.at(node.name).inventory.pools;
         const auto group = std::ranges::find(pools, node.pool, &StoragePool::name);

@@ -1,3 +1,5 @@
+#include "lib/operations/status/recommended_settings.hpp"
+
 #include <twinsite/base/file.hpp>
 #include <twinsite/base/kept_fua.hpp>
 #include <twinsite/config/topology_file.hpp>
@@ -187,6 +189,8 @@ Result<CheckReport> check_topology(Environment& env, const CheckRequest& request
     add_findings(findings, check_udev_here(env, topology));
     add_findings(findings, check_fua_here(env));
     add_findings(findings, check_chap(topology));
+    const std::string text = TRY(read_topology_text(env));
+    add_findings(findings, TRY(check_recommended_settings(topology, text)));
     if (request.live) {
         auto status = TRY(read_status(env, topology, true));
         add_new_findings(findings, std::move(status.findings));

@@ -186,6 +186,9 @@ constexpr auto kinds = std::to_array<FindingKind>({
     {"fua-kept", file, "Targets advertise FUA",
      "With Linux 6.12 or later, a FUA write can be acknowledged while it is in a volatile cache.",
      "Turn off FUA as described in upgrade.md."},
+    {"setting-recommended", file, "A recommended key is not set",
+     "\"twinsite init\" writes it for new clusters, but an upgrade does not add it.",
+     "Set the key to any value, and run \"twinsite sync\" and \"twinsite apply\"."},
     {"udev-scans-guest-disks", file, "The host's udev scans backing disks",
      "It can assemble a guest's RAID and keep DRBD from attaching. Logical volumes are always "
      "protected.",
