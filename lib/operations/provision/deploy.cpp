@@ -149,6 +149,32 @@ private:
         return reports;
     }
 
+    /// What a host already lacks for the existing VMS prevents no addition or recovery elsewhere.
+    std::vector<deploy::Check> check_host_requirements(const std::vector<site::VmDomain>& vms) {
+        site::Topology complete = topology_;
+        std::map<std::string, site::Xml> domains;
+        std::set<std::string> existing;
+        for (const site::VmDomain& each : vms) {
+            domains.emplace(each.vm.name, each.domain);
+            existing.insert("VM " + each.vm.name);
+        }
+        for (const site::VmDomain& each : how_.later_vms) {
+            complete.vms.insert(complete.vms.begin(), each.vm); // a check names only its first VM
+            domains.emplace(each.vm.name, each.domain);
+        }
+        const deploy::Reports& reports = machines_.reports();
+        auto checks = deploy::check_requirements(complete, with_planned_bridges(reports), domains);
+        std::ranges::move(check_xen_device_model(env_, complete, reports, domains),
+                          std::back_inserter(checks));
+        for (deploy::Check& check : checks) {
+            if ((how_.addition || how_.is_recovery) && existing.contains(check.subject) &&
+                !env_.awaited.contains(check.node)) {
+                check.verdict = deploy::Verdict::warning;
+            }
+        }
+        return checks;
+    }
+
     Status preflight(std::int64_t probed_ms, const std::vector<site::VmDomain>& vms) {
         std::vector<deploy::Check> checks;
         for (const auto& [node, why] : machines_.silent()) {
@@ -163,17 +189,7 @@ private:
             std::erase_if(checks, [](const auto& each) { return each.subject == "migration"; });
         }
         add(deploy::migration_checks(topology_, reports, env_.unix_time_ms() / 1000));
-        site::Topology complete = topology_;
-        std::map<std::string, site::Xml> domains;
-        for (const site::VmDomain& each : vms) {
-            domains.emplace(each.vm.name, each.domain);
-        }
-        for (const site::VmDomain& each : how_.later_vms) {
-            complete.vms.push_back(each.vm);
-            domains.emplace(each.vm.name, each.domain);
-        }
-        add(deploy::check_requirements(complete, with_planned_bridges(reports), domains));
-        add(check_xen_device_model(env_, topology_, reports, domains));
+        add(check_host_requirements(vms));
         add(setup_.checks);
         add(networks_.checks);
         add(check_firewalls());

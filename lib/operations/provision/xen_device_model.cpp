@@ -11,9 +11,10 @@ namespace twinsite::operations {
 std::vector<deploy::Check> check_xen_device_model(Environment& env, const site::Topology& topology,
                                                   const deploy::Reports& reports,
                                                   const std::map<std::string, site::Xml>& domains) {
-    // The second env runs in the profile. A host without it exits with 1, and one without AppArmor
-    // with 127.
+    // Exit statuses. The second env runs in the profile.
+    constexpr int no_profile = 1;
     constexpr int cannot_execute = 126;
+    constexpr int no_apparmor = 127;
     std::map<std::string, deploy::Errand> requests;
     for (const site::Node& node : topology.nodes) {
         if (topology.xen() && node.compute && reports.contains(node.name) &&
@@ -26,22 +27,25 @@ std::vector<deploy::Check> check_xen_device_model(Environment& env, const site::
     if (requests.empty()) {
         return {};
     }
-    const bool needed = std::ranges::any_of(
-        domains, [](const auto& each) { return site::is_hvm_domain(each.second); });
-    const auto verdict = needed ? deploy::Verdict::error : deploy::Verdict::warning;
+    const auto hvm = std::ranges::find_if(topology.vms, [&](const site::Vm& vm) {
+        return domains.contains(vm.name) && site::is_hvm_domain(domains.at(vm.name));
+    });
+    const bool needed = hvm != topology.vms.end();
     std::vector<deploy::Check> checks;
     for (const auto& [host, answer] : env.remote.ask_each(requests, std::chrono::minutes(2))) {
-        if (!answer) {
+        const int status = answer ? answer->output.exit_code : -1;
+        if (status == cannot_execute) {
             checks.push_back(
-                {host, "Xen", deploy::Verdict::warning,
-                 "cannot test whether HVM guests can start: " + answer.error().message});
-        } else if (answer->output.exit_code == cannot_execute) {
-            checks.push_back(
-                {host, "Xen", verdict,
+                {host, needed ? "VM " + hvm->name : "Xen",
+                 needed ? deploy::Verdict::error : deploy::Verdict::warning,
                  fmt::format("AppArmor does not let libvirtd start HVM guests: add the line "
                              "\"{} PUx,\" to /etc/apparmor.d/local/usr.sbin.libvirtd, and run "
                              "\"systemctl reload apparmor\"",
                              xen_device_model)});
+        } else if (status != 0 && status != no_profile && status != no_apparmor) {
+            checks.push_back({host, "Xen", deploy::Verdict::warning,
+                              "cannot test whether HVM guests can start: " +
+                                  (answer ? answer->output.error_text() : answer.error().message)});
         }
     }
     return checks;

@@ -27,6 +27,7 @@ public:
         std::map<std::string, Disk> disks;
         std::map<std::string, std::set<std::string>> devices; ///< of each running mirror
         std::set<std::string> files;
+        bool has_bridge = false; ///< br0
     };
     std::map<std::string, Host> hosts{{"h1", {}}, {"h2", {}}, {"h3", {}},
                                       {"h4", {}}, {"h5", {}}, {"h6", {}}};
@@ -127,6 +128,9 @@ private:
                             .kvm = true,
                             .interfaces = {{"eth0", false, {"192.0.2." + node.substr(1) + "/24"}}},
                             .pools = {{"vg0", 1000}}};
+        if (host.has_bridge) {
+            report.inventory.interfaces.push_back({"br0", true});
+        }
         if (questions.libvirt) {
             report.libvirt = deploy::probe_libvirt(nodes, clock, on(node, "/"));
         }

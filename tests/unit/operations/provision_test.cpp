@@ -109,6 +109,31 @@ TEST_F(Provisioning, chap_is_enabled_as_its_finding_advises) {
     EXPECT_THAT(check_topology(hosts->env, {}).value().findings, ::testing::Not(reported));
 }
 
+TEST_F(Provisioning, a_host_that_cannot_run_an_existing_vm_blocks_only_new_vms_and_itself) {
+    const Hosts hosts = running();
+    std::string domain = read_file(hosts->on("h1", "/etc/web.xml")).value();
+    domain.insert(domain.find("</devices>"),
+                  "<interface type='bridge'><source bridge='br0'/></interface>");
+    hosts->put("h1", "/etc/web.xml", domain);
+    for (auto& [name, host] : hosts->hosts) {
+        host.has_bridge = name != "h3";
+    }
+    ASSERT_EQ(execute(hosts, SyncRequest()), "");
+    EXPECT_EQ(execute(hosts, data), "");
+    EXPECT_THAT(hosts->reporter.text, HasSubstr("there is no bridge br0"));
+
+    const auto refused = HasSubstr("the machines are not ready");
+    const AddVmRequest add{.vm = {"db", {}, {}}, .like = "web", .site = "east", .disk_mib = 32};
+    EXPECT_THAT(execute(hosts, add), refused);
+    EXPECT_THAT(execute(hosts, DeployRequest()), refused);
+
+    hosts->hosts["h2"] = {};
+    remove_all(hosts->on("h2", "/etc"));
+    EXPECT_THAT(execute(hosts, ReplaceNodeRequest{"h2"}), refused);
+    hosts->hosts["h2"].has_bridge = true;
+    EXPECT_EQ(execute(hosts, ReplaceNodeRequest{"h2"}), "");
+}
+
 TEST_F(Provisioning, an_edit_on_another_node_stops_an_operation_before_its_first_step) {
     const Hosts hosts = running();
     hosts->put("h3", default_topology_file, "// mine\n" + topology_on(hosts, "h3"));

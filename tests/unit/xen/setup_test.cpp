@@ -205,6 +205,7 @@ TEST_F(XenSetup, preflight_names_the_hosts_whose_apparmor_forbids_hvm_guests) {
     fake.nodes.on_program = [&](const std::string& node, const deploy::Program& /*program*/) {
         return process::Output{exit_codes.at(node), "", ""};
     };
+    topology.vms.emplace_back().name = "web";
     for (const auto& [type, verdict] :
          {std::pair{"hvm", deploy::Verdict::error}, {"pv", deploy::Verdict::warning}}) {
         const auto checks = check_xen_device_model(
@@ -212,8 +213,21 @@ TEST_F(XenSetup, preflight_names_the_hosts_whose_apparmor_forbids_hvm_guests) {
         ASSERT_EQ(checks.size(), 1U) << type;
         EXPECT_EQ(checks[0].node, "rz1-b");
         EXPECT_EQ(checks[0].verdict, verdict) << type;
+        EXPECT_EQ(checks[0].subject, verdict == deploy::Verdict::error ? "VM web" : "Xen");
         EXPECT_THAT(checks[0].text, HasSubstr("/etc/apparmor.d/local/usr.sbin.libvirtd"));
     }
+}
+
+TEST_F(XenSetup, preflight_reports_a_device_model_that_it_cannot_test) {
+    deploy::Reports reports;
+    reports["rz1-a"].xen.dom0 = true;
+    fake.nodes.on_program = [](const std::string& /*node*/, const deploy::Program& /*program*/) {
+        return process::Output{139, "", "Segmentation fault\n"};
+    };
+    const auto checks = check_xen_device_model(fake.env, topology, reports, {});
+    ASSERT_EQ(checks.size(), 1U);
+    EXPECT_EQ(checks[0].verdict, deploy::Verdict::warning);
+    EXPECT_THAT(checks[0].text, HasSubstr("Segmentation fault"));
 }
 
 TEST(XenLoad, comes_from_xentop) {
