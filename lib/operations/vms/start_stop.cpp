@@ -175,6 +175,16 @@ std::string power_off_lock(const std::string& vm) {
     return "powering off " + vm;
 }
 
+/// Whether REQUEST powers off a guest whose shutdown another command is waiting for.
+bool passes_shutdown(Environment& env, const StopVmRequest& request) {
+    if (!request.force || request.restart) {
+        return false;
+    }
+    const auto loaded = config::load_topology(env.topology_file);
+    return loaded && loaded->topology &&
+           is_locked_anywhere(env, *loaded->topology, shutdown_lock(request.name));
+}
+
 /// The waiting command finishes as soon as its guest is gone. It may be a restart, so the VM is
 /// then stopped in the usual way.
 Status override_shutdown(Environment& env, const StopVmRequest& request) {
@@ -228,7 +238,9 @@ Result<Plan> plan(Environment& env, const StartVmRequest& request) {
 }
 
 Result<Plan> plan(Environment& env, const StopVmRequest& request) {
-    if (std::ranges::count(env.locked_objects, power_off_lock(request.name)) > 0) {
+    const bool holds_locks = env.options.yes && !env.options.dry_run;
+    if (holds_locks ? std::ranges::count(env.locked_objects, power_off_lock(request.name)) > 0
+                    : passes_shutdown(env, request)) {
         return Plan{{{.name = "power off " + request.name + ", which is shutting down",
                       .effect = Effect::destructive,
                       .run = [&env, request] { return override_shutdown(env, request); }}}};
@@ -268,9 +280,7 @@ Result<Locks> locks(Environment& env, const StopVmRequest& request) {
     Locks needed{Locks::Mode::shared, {"vm:" + request.name}};
     if (!request.force) {
         needed.objects.push_back(shutdown_lock(request.name));
-    } else if (const auto loaded = config::load_topology(env.topology_file);
-               !request.restart && loaded && loaded->topology &&
-               is_locked_anywhere(env, *loaded->topology, shutdown_lock(request.name))) {
+    } else if (passes_shutdown(env, request)) {
         needed = {Locks::Mode::none, {power_off_lock(request.name)}};
     }
     return needed;

@@ -98,6 +98,14 @@ TEST_F(Queue, only_a_forced_stop_passes_a_pending_shutdown) {
     EXPECT_THAT(locks(env, request).value().objects, ::testing::ElementsAre("vm:blau"));
 }
 
+TEST_F(Queue, the_preview_of_a_forced_stop_shows_that_it_passes_a_shutdown) {
+    const auto held = acquire_locks(env, locks(env, StopVmRequest{"rot"}).value(), {});
+    const Outcome preview =
+        fake.preview(make_operation("stop", StopVmRequest{.name = "rot", .force = true}));
+    ASSERT_EQ(preview.steps.size(), 1U);
+    EXPECT_EQ(preview.steps[0].step.name, "power off rot, which is shutting down");
+}
+
 TEST_F(Queue, a_long_step_keeps_the_objects_of_its_operation_but_not_the_topology) {
     const auto needing = [&](const std::string& object) {
         Operation other = quick;
