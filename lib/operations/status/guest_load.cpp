@@ -130,7 +130,9 @@ Status add_guest_load(Environment& env, Json& listing) {
         const auto domain = read_domain(known);
         const std::string name = domain ? domain->child("name")->text : known.name;
         const site::History& load = host->second;
-        vm["addresses"] = addresses_in(load, name);
+        if (const auto addresses = addresses_in(load, name); !addresses.empty()) {
+            vm["addresses"] = addresses; // a guest without an agent may have some all the same
+        }
         if (const auto cpu = load.find({"cpu", name}); cpu != load.end()) {
             vm["used_cpus"] = cpu->second.mean();
         }

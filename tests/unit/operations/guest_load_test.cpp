@@ -1,6 +1,11 @@
+#include "tests/support/topologies.hpp"
+#include "tests/unit/operations/fake_environment.hpp"
+
 #include <twinsite/operations/guest_load.hpp>
 
 #include <gtest/gtest.h>
+
+#include <nlohmann/json.hpp>
 
 namespace twinsite::operations {
 namespace {
@@ -22,6 +27,20 @@ TEST(GuestAddresses, are_only_valid_addresses_of_that_domain) {
     site::read_addresses(reading, "web2", "192.0.2.8/24");
     EXPECT_EQ(addresses_in(reading, "web"), std::vector<std::string>{"192.0.2.7"});
     EXPECT_TRUE(addresses_in(reading, "db").empty());
+}
+
+TEST(GuestAddresses, are_unknown_if_the_host_has_found_none) {
+    testing::FakeEnvironment fake{testing::example_text()};
+    site::Reading reading;
+    site::read_addresses(reading, "rot", "192.0.2.7/24");
+    fake.nodes.on_program = [&](const std::string& /*node*/, const deploy::Program& /*program*/) {
+        return process::Output{0, site::to_text(reading), ""};
+    };
+    Json listing = Json::parse(R"({"vms": [{"name": "rot", "state": "running", "node": "rz1-a"},
+                                          {"name": "rosa", "state": "running", "node": "rz1-a"}]})");
+    ASSERT_TRUE(add_guest_load(fake.env, listing));
+    EXPECT_EQ(listing["vms"][0]["addresses"].dump(), R"(["192.0.2.7"])");
+    EXPECT_EQ(listing["vms"][1]["addresses"].dump(), "null");
 }
 
 } // namespace
