@@ -144,7 +144,7 @@ def quick_start(lab: Lab) -> None:
 
 
 def backup(lab: Lab) -> None:
-    """The commands of backup.md, which include pcs. The guest must continue from the time of the backup."""
+    """The commands of backup.md. The guest must continue from the time of the backup."""
     guest = Counter(lab, "onlun")
 
     def follow(start: str) -> None:
@@ -159,7 +159,7 @@ def backup(lab: Lab) -> None:
     lab.run(f"twinsite vm stop {guest.name} --force --yes")  # it ignores the power button
     for log in STATE.glob(f"serial/*/{guest.name}.log"):
         log.unlink()
-    for start in ("pcs resource disable", f"twinsite restore web --from {BACKUPS} --yes", "pcs resource enable"):
+    for start in ("twinsite vm stop", f"twinsite restore web --from {BACKUPS} --yes", "twinsite vm start"):
         follow(start)
     guest.wait_for_writes(RECOVERY)
     first = min(number for log in guest.logs() for number in acknowledged(log))

@@ -225,8 +225,8 @@ Status prove_stopped(NodeSessions& nodes, const site::Topology& topology, const 
         if (const std::string host = TRY(host_of(live.state, name)); !host.empty()) {
             return fail(
                 ErrorKind::conflict,
-                fmt::format("{} runs on {}: stop it first (\"pcs resource disable {} --wait\")",
-                            name, host, site::vm_id(name)));
+                fmt::format("{0} runs on {1}: stop it first (\"twinsite vm stop {0} --yes\")", name,
+                            host));
         }
     }
     return check_idle_everywhere(nodes, topology, live.cib, subject);
