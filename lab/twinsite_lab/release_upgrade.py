@@ -114,7 +114,7 @@ def second_half(lab: Lab) -> None:
 
 def configuration(lab: Lab) -> None:
     def action() -> None:
-        lab.run("twinsite check")
+        require("[setting-recommended]" in lab.run("twinsite check"), "check recommends none of the new settings")
         for command in ("twinsite sync", "twinsite apply"):
             lab.type("upgrade.md", command)
 

@@ -90,6 +90,9 @@ EventResult update_configuration(Stage& stage) {
     }
     await_home(script, seconds(240));
     type(script, "twinsite sync && twinsite plan");
+    for (const char* code : {"fua-kept", "setting-recommended"}) {
+        type(script, fmt::format("twinsite check --live | grep -F '[{}]'", code));
+    }
     script.run(admin_node, "crm_resource -r vm_rot --get-parameter migration_speed | grep -x 900");
     for (const std::string& node : stage.plan().node_names) {
         script.await(seconds(60), node + " runs no old helper process", [&] {
