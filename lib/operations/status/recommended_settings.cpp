@@ -1,12 +1,12 @@
 #include "lib/operations/status/recommended_settings.hpp"
 
-#include <twinsite/base/input_text.hpp>
+#include <twinsite/config/stated_keys.hpp>
 #include <twinsite/deploy/recommended.hpp>
 
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <nlohmann/json.hpp>
+#include <optional>
 
 namespace twinsite::operations {
 
@@ -15,7 +15,7 @@ namespace {
 struct RecommendedSetting {
     std::vector<std::string> objects; ///< the paths of those in which the key has an effect
     std::string key;
-    nlohmann::json value;
+    std::optional<std::int64_t> number; ///< none: the value is true
     std::string without_it;
 };
 
@@ -46,7 +46,7 @@ std::vector<RecommendedSetting> recommended_settings(const site::Topology& topol
     const bool two_devices = std::ranges::any_of(
         topology.nodes, [](const site::Node& node) { return node.bmc && !node.power.empty(); });
     const auto migration = object_if(!topology.xen(), "/migration");
-    return {{migration, "auto_converge", true,
+    return {{migration, "auto_converge", std::nullopt,
              "the migration of a guest that changes its memory quickly may never finish"},
             {migration, "max_downtime_ms", recommended::max_downtime_ms,
              "the permitted pause is not raised for a migration that does not converge"},
@@ -55,9 +55,9 @@ std::vector<RecommendedSetting> recommended_settings(const site::Topology& topol
              "VMs and LUNs fail back at once, even to a host that keeps failing"},
             {object_if(thin, "/policy"), "thin_commit_percent", recommended::thin_commit_percent,
              "new volumes can overcommit a thin pool"},
-            {object_if(two_devices, "/policy"), "pdu_before_bmc", true,
+            {object_if(two_devices, "/policy"), "pdu_before_bmc", std::nullopt,
              "fencing waits for a BMC that has lost power with its host"},
-            {object_if(shared_home, "/policy"), "spread_volumes", true,
+            {object_if(shared_home, "/policy"), "spread_volumes", std::nullopt,
              "the volumes of new VMs are all created on one LUN of their site"},
             {mirrors, "verify_days", recommended::verify_days,
              "the replicas are never compared, so silent corruption goes undetected"},
@@ -69,11 +69,16 @@ std::vector<RecommendedSetting> recommended_settings(const site::Topology& topol
 
 Result<std::vector<site::Finding>> check_recommended_settings(const site::Topology& topology,
                                                               std::string_view text) {
-    const auto stated = nlohmann::json::parse(TRY(utf8_text(text)), nullptr, false, true);
+    std::vector<RecommendedSetting> settings = recommended_settings(topology);
+    std::set<std::string> keys;
+    for (const RecommendedSetting& each : settings) {
+        keys.insert(each.key);
+    }
+    const auto stated = TRY(config::stated_keys(text, keys));
     std::vector<site::Finding> findings;
-    for (RecommendedSetting& each : recommended_settings(topology)) {
+    for (RecommendedSetting& each : settings) {
         std::erase_if(each.objects, [&](const std::string& object) {
-            return stated.contains(nlohmann::json::json_pointer(object + "/" + each.key));
+            return stated.contains(object + "/" + each.key);
         });
         if (each.objects.empty()) {
             continue;
@@ -82,9 +87,9 @@ Result<std::vector<site::Finding>> check_recommended_settings(const site::Topolo
             {"setting-recommended", site::Severity::notice, each.objects.front() + "/" + each.key,
              each.without_it,
              fmt::format("Set \"{}\" to {}{}, as \"twinsite init\" does, or to {} to keep this.",
-                         each.key, each.value.dump(),
+                         each.key, each.number ? std::to_string(*each.number) : "true",
                          each.objects.size() > 1 ? " for every LUN" : "",
-                         each.value.is_boolean() ? "false" : "0")});
+                         each.number ? "0" : "false")});
     }
     return findings;
 }
