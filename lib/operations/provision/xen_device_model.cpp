@@ -12,7 +12,6 @@ std::vector<deploy::Check> check_xen_device_model(Environment& env, const site::
                                                   const deploy::Reports& reports,
                                                   const std::map<std::string, site::Xml>& domains) {
     // Exit statuses. The second env runs in the profile.
-    constexpr int no_profile = 1;
     constexpr int cannot_execute = 126;
     constexpr int no_apparmor = 127;
     std::map<std::string, deploy::Errand> requests;
@@ -34,6 +33,8 @@ std::vector<deploy::Check> check_xen_device_model(Environment& env, const site::
     std::vector<deploy::Check> checks;
     for (const auto& [host, answer] : env.remote.ask_each(requests, std::chrono::minutes(2))) {
         const int status = answer ? answer->output.exit_code : -1;
+        const bool no_profile =
+            status == 1 && answer->output.err.find("aa-exec: ERROR") != std::string::npos;
         if (status == cannot_execute) {
             checks.push_back(
                 {host, needed ? "VM " + hvm->name : "Xen",
@@ -42,7 +43,7 @@ std::vector<deploy::Check> check_xen_device_model(Environment& env, const site::
                              "\"{} PUx,\" to /etc/apparmor.d/local/usr.sbin.libvirtd, and run "
                              "\"systemctl reload apparmor\"",
                              xen_device_model)});
-        } else if (status != 0 && status != no_profile && status != no_apparmor) {
+        } else if (status != 0 && !no_profile && status != no_apparmor) {
             checks.push_back({host, "Xen", deploy::Verdict::warning,
                               "cannot test whether HVM guests can start: " +
                                   (answer ? answer->output.error_text() : answer.error().message)});

@@ -203,7 +203,9 @@ TEST_F(XenSetup, preflight_names_the_hosts_whose_apparmor_forbids_hvm_guests) {
         reports[each.first].xen.dom0 = true;
     }
     fake.nodes.on_program = [&](const std::string& node, const deploy::Program& /*program*/) {
-        return process::Output{exit_codes.at(node), "", ""};
+        return process::Output{
+            exit_codes.at(node), "",
+            node == "rz2-a" ? "aa-exec: ERROR: profile 'libvirtd' does not exist\n" : ""};
     };
     topology.vms.emplace_back().name = "web";
     for (const auto& [type, verdict] :
@@ -221,13 +223,15 @@ TEST_F(XenSetup, preflight_names_the_hosts_whose_apparmor_forbids_hvm_guests) {
 TEST_F(XenSetup, preflight_reports_a_device_model_that_it_cannot_test) {
     deploy::Reports reports;
     reports["rz1-a"].xen.dom0 = true;
-    fake.nodes.on_program = [](const std::string& /*node*/, const deploy::Program& /*program*/) {
-        return process::Output{139, "", "Segmentation fault\n"};
-    };
-    const auto checks = check_xen_device_model(fake.env, topology, reports, {});
-    ASSERT_EQ(checks.size(), 1U);
-    EXPECT_EQ(checks[0].verdict, deploy::Verdict::warning);
-    EXPECT_THAT(checks[0].text, HasSubstr("Segmentation fault"));
+    for (const process::Output& output :
+         {process::Output{139, "", "Segmentation fault"}, {1, "", "qemu: failed to initialize"}}) {
+        fake.nodes.on_program = [&](const std::string& /*node*/,
+                                    const deploy::Program& /*program*/) { return output; };
+        const auto checks = check_xen_device_model(fake.env, topology, reports, {});
+        ASSERT_EQ(checks.size(), 1U) << output.err;
+        EXPECT_EQ(checks[0].verdict, deploy::Verdict::warning);
+        EXPECT_THAT(checks[0].text, HasSubstr(output.err));
+    }
 }
 
 TEST(XenLoad, comes_from_xentop) {
