@@ -51,10 +51,15 @@ public:
     }
 
 private:
-    [[nodiscard]] bool is_confirmed() const {
-        return map_.quorate && std::ranges::none_of(nodes_, [](const NodeEntry* entry) {
-                   return entry->state == "UNCLEAN";
-               });
+    /// The nodes that are not known to be off.
+    [[nodiscard]] std::vector<std::string> unconfirmed() const {
+        std::vector<std::string> names;
+        for (const NodeEntry* entry : nodes_) {
+            if (!map_.quorate || entry->state == "UNCLEAN") {
+                names.push_back(entry->node->name);
+            }
+        }
+        return names;
     }
 
     [[nodiscard]] bool has_replica(const LunEntry& lun) const {
@@ -113,13 +118,22 @@ private:
         }
     }
 
+    [[nodiscard]] std::string summary() const {
+        const auto names = unconfirmed();
+        if (names.empty()) {
+            return fmt::format("site {} is down", site_);
+        }
+        if (names.size() < nodes_.size()) {
+            return fmt::format("site {} is unreachable, and recovery waits until {} {} fenced",
+                               site_, join(names, ", "), names.size() == 1 ? "is" : "are");
+        }
+        return fmt::format("site {} is unreachable, and nothing fails over until it returns or is "
+                           "confirmed to be off",
+                           site_);
+    }
+
     [[nodiscard]] std::string problem() const {
-        std::string text =
-            is_confirmed()
-                ? fmt::format("site {} is down", site_)
-                : fmt::format("site {} is unreachable, and nothing fails over until it returns or "
-                              "is confirmed to be off",
-                              site_);
+        std::string text = summary();
         const auto vm_name = [](const VmEntry& vm) { return vm.vm->name; };
         const auto lun_name = [](const LunEntry& lun) { return lun.lun->name; };
         const auto is_unknown = [](const auto& entry) { return entry.place == Place::unknown; };
@@ -136,16 +150,15 @@ private:
     }
 
     [[nodiscard]] std::string remedy() const {
-        if (is_confirmed()) {
+        const auto names = unconfirmed();
+        if (names.empty()) {
             return "Start its hosts one at a time; they catch up automatically. For a host with "
                    "new disks, run \"twinsite node replace NODE\".";
         }
-        std::vector<std::string> names;
         std::vector<std::string> hosts;
-        for (const NodeEntry* entry : nodes_) {
-            const std::string outlets = outlets_of(*entry->node);
-            names.push_back(entry->node->name);
-            hosts.push_back(names.back() + (outlets.empty() ? "" : " (" + outlets + ")"));
+        for (const std::string& name : names) {
+            const std::string outlets = outlets_of(*topology_.node(name));
+            hosts.push_back(name + (outlets.empty() ? "" : " (" + outlets + ")"));
         }
         return fmt::format("After a network partition, repair the link. Otherwise verify that the "
                            "power is off for {}: \"twinsite go-live --without {}\" shows what "

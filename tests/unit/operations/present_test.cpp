@@ -73,6 +73,15 @@ TEST_F(Present, a_lost_site_is_one_finding_with_the_next_command) {
     EXPECT_THAT(status().findings.front().remedy, HasSubstr("node replace"));
 }
 
+TEST_F(Present, a_partly_fenced_site_needs_only_the_other_hosts_confirmed) {
+    lose("rz2-a");
+    lose("rz2-b", false);
+    const site::Finding cause = status().findings.front();
+    EXPECT_EQ(cause.code, "site-down");
+    EXPECT_THAT(cause.problem, HasSubstr("recovery waits until rz2-b is fenced"));
+    EXPECT_THAT(cause.remedy, HasSubstr("\"twinsite go-live --without rz2-b\""));
+}
+
 TEST_F(Present, a_starting_cluster_has_lost_no_site) {
     for (const site::Node& node : healthy.topology.nodes) {
         lose(node.name, false);
