@@ -99,7 +99,8 @@ Result<NamedDisk> find_disk(const site::Topology& topology, const std::string& n
             }
         }
     }
-    return bad_request(unknown_object("LUN", name, known));
+    const bool is_volume = name.find('/') != std::string::npos;
+    return bad_request(unknown_object(is_volume ? "volume" : "LUN", name, known));
 }
 
 } // namespace twinsite::operations

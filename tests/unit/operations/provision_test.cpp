@@ -85,6 +85,7 @@ TEST_F(Provisioning, volume_add_grow_and_remove) {
     const Hosts hosts = expect_contract(after(data), remove);
     EXPECT_EQ(hosts->hosts["h2"].disks.size(), 1U);
     EXPECT_EQ(hosts->hosts["h2"].devices["red"].size(), 1U);
+    EXPECT_THAT(execute(hosts, remove), HasSubstr("there is no volume \"red/data\""));
 }
 
 TEST_F(Provisioning, vm_add_fix_and_remove) {
