@@ -56,6 +56,27 @@ std::vector<FencingQuestion> fencing_questions(const Topology& topology, std::st
     return questions;
 }
 
+std::vector<Step> steps_to_ask(const std::vector<FencingQuestion>& questions,
+                               const Topology& topology, const Reports& reports) {
+    std::vector<Step> steps;
+    for (const auto& [asker, report] : reports) {
+        if (const site::Node* node = topology.node(asker); node != nullptr && node->remote) {
+            continue; // it fences nobody
+        }
+        for (const FencingQuestion& each : questions) {
+            const bool pdu = each.agent == "fence_netpdu";
+            // Many hosts cannot reach their own BMC, and none has to.
+            if (reports.contains(each.host) && (pdu || asker != each.host)) {
+                steps.push_back(
+                    {asker,
+                     fmt::format("{} of {}", pdu ? "read the outlets" : "query the BMC", each.host),
+                     {.argv = {each.agent}, .input = each.options, .timeout = fencing_timeout}});
+            }
+        }
+    }
+    return steps;
+}
+
 bool is_blank(const NodeReport& report, const Lun& lun, const std::string& node) {
     const auto devices = disks_on(lun, node);
     return std::all_of(devices.begin(), devices.end(), [&](const std::string& device) {
@@ -200,24 +221,14 @@ Copy copy_on(const Reports& reports, const Lun& lun, const std::string& node) {
 }
 
 std::vector<Step> fencing_steps(const Topology& topology, const Reports& reports) {
-    std::vector<Step> steps;
-    const auto questions = fencing_questions(topology, "status");
-    for (const auto& [asker, report] : reports) {
-        if (const site::Node* node = topology.node(asker); node != nullptr && node->remote) {
-            continue; // it fences nobody
-        }
-        for (const FencingQuestion& each : questions) {
-            const bool pdu = each.agent == "fence_netpdu";
-            // Many hosts cannot reach their own BMC, and none has to.
-            if (reports.contains(each.host) && (pdu || asker != each.host)) {
-                steps.push_back(
-                    {asker,
-                     fmt::format("{} of {}", pdu ? "read the outlets" : "query the BMC", each.host),
-                     {.argv = {each.agent}, .input = each.options, .timeout = fencing_timeout}});
-            }
-        }
-    }
-    return steps;
+    return steps_to_ask(fencing_questions(topology, "status"), topology, reports);
+}
+
+std::vector<Step> fencing_steps_for(const Topology& topology, const Reports& reports,
+                                    const std::string& host) {
+    auto questions = fencing_questions(topology, "status");
+    std::erase_if(questions, [&](const FencingQuestion& each) { return each.host != host; });
+    return steps_to_ask(questions, topology, reports);
 }
 
 std::vector<Step> pool_steps(const Topology& topology, const Reports& reports) {

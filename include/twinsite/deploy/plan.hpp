@@ -24,6 +24,9 @@ std::vector<Step> pool_steps(const site::Topology& topology, const Reports& repo
 
 /// Each node must read "on" of all outlets that feed nodes which answered, and of their BMCs.
 std::vector<Step> fencing_steps(const site::Topology& topology, const Reports& reports);
+/// Only those for the devices of HOST.
+std::vector<Step> fencing_steps_for(const site::Topology& topology, const Reports& reports,
+                                    const std::string& host);
 
 /// Metadata where there are none, and a first generation where no copy has data: no full resync
 /// where both disks are blank. Copies with data are never touched. NAMED: as for preflight().

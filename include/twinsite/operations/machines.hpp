@@ -32,7 +32,9 @@ public:
     void look(Scope scope);
     /// From now on only NODES and this host count, with all of their replicas.
     void limit_to(site::NodeNames nodes);
-    /// The members of LUN's mirror that are absent, or have yet to catch up with it.
+    /// From now on, nothing is planned for the replica of LUN on NODE.
+    void leave_out(const std::string& lun, const std::string& node);
+    /// Those members of LUN's mirror, and the ones that are absent or have yet to catch up with it.
     [[nodiscard]] site::NodeNames left_out(const site::Lun& lun) const;
     /// Records what those nodes will miss of the files that differ, and of the LUNs in CHANGED.
     Status record_absence(const std::set<std::string>& changed = {});
@@ -69,6 +71,7 @@ private:
     [[nodiscard]] Status check_new_secrets() const;
     [[nodiscard]] Status check_keys() const;
     void leave_out_outdated_replicas();
+    void omit_replica(const site::Lun& lun, const std::string& node);
 
     Environment& env_;
     const site::Topology& topology_;
@@ -77,7 +80,8 @@ private:
     std::map<std::string, std::string> silent_;
     site::NodeNames absent_;
     std::optional<site::NodeNames> only_;
-    std::map<std::string, site::NodeNames> outdated_replicas_; ///< by LUN
+    std::map<std::string, site::NodeNames> outdated_replicas_;      ///< by LUN
+    std::set<std::pair<std::string, std::string>> failed_replicas_; ///< LUN and node
     std::set<std::string> edited_;      ///< the paths of the files that have a new generation
     std::set<std::string> new_secrets_; ///< the paths of those that were generated
 };

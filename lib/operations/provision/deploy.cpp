@@ -1,5 +1,7 @@
 // `deploy`: from hosts with the packages to a running cluster. Each run probes the hosts and plans
 // only what is missing.
+#include "lib/deploy/unrelated_faults.hpp"
+#include "lib/operations/fencing/device_queries.hpp"
 #include "lib/operations/fencing/device_tests.hpp"
 #include "lib/operations/fencing/watchdogs.hpp"
 #include "lib/operations/networks/network_hosts.hpp"
@@ -48,6 +50,7 @@ public:
         TRY(or_bad_request(machines_.collect_files({{env_.topology_file, target_.text}})));
         machines_.look(Machines::Scope::everything);
         const std::int64_t probed_ms = env_.unix_time_ms();
+        TRY(limit_scope());
         const auto services = deploy::service_steps(topology_, machines_.reports());
         // A new LUN or VM does not depend on the PDUs, and is no reason to restart libvirtd.
         const bool sets_up_hosts = !how_.addition || !services.empty();
@@ -95,6 +98,26 @@ private:
                 .effect = effect,
                 .details = std::move(details),
                 .run = std::bind_front(work, shared_from_this())};
+    }
+
+    /// Only "deploy" depends on the whole cluster.
+    Status limit_scope() {
+        if (!how_.addition && !how_.is_recovery) {
+            return {};
+        }
+        const site::Topology before = TRY(load_topology(env_));
+        deploy::WorkScope& scope = scope_.emplace(deploy::WorkScope{env_.awaited, {}});
+        for (const site::Lun& lun : topology_.luns) {
+            if (const site::Lun* old = before.lun(lun.name); old == nullptr || *old != lun) {
+                scope.changed_luns.insert(lun.name);
+            }
+        }
+        for (const auto& failed :
+             deploy::unrelated_failed_replicas(topology_, machines_.reports(), scope)) {
+            machines_.leave_out(failed.lun, failed.warning.node);
+            env_.reporter.checks({failed.warning});
+        }
+        return {};
     }
 
     Status plan_host_setup() {
@@ -149,29 +172,23 @@ private:
         return reports;
     }
 
-    /// What a host already lacks for the existing VMS prevents no addition or recovery elsewhere.
+    /// A check names only the first LUN or VM that it affects, so the new ones come first.
     std::vector<deploy::Check> check_host_requirements(const std::vector<site::VmDomain>& vms) {
+        const deploy::Reports& reports = machines_.reports();
         site::Topology complete = topology_;
+        std::ranges::stable_partition(
+            complete.luns, [&](const site::Lun& lun) { return deploy::is_new_lun(lun, reports); });
         std::map<std::string, site::Xml> domains;
-        std::set<std::string> existing;
         for (const site::VmDomain& each : vms) {
             domains.emplace(each.vm.name, each.domain);
-            existing.insert("VM " + each.vm.name);
         }
         for (const site::VmDomain& each : how_.later_vms) {
-            complete.vms.insert(complete.vms.begin(), each.vm); // a check names only its first VM
+            complete.vms.insert(complete.vms.begin(), each.vm);
             domains.emplace(each.vm.name, each.domain);
         }
-        const deploy::Reports& reports = machines_.reports();
         auto checks = deploy::check_requirements(complete, with_planned_bridges(reports), domains);
         std::ranges::move(check_xen_device_model(env_, complete, reports, domains),
                           std::back_inserter(checks));
-        for (deploy::Check& check : checks) {
-            if ((how_.addition || how_.is_recovery) && existing.contains(check.subject) &&
-                !env_.awaited.contains(check.node)) {
-                check.verdict = deploy::Verdict::warning;
-            }
-        }
         return checks;
     }
 
@@ -194,6 +211,9 @@ private:
         add(networks_.checks);
         add(check_firewalls());
         add(check_watchdogs(env_, topology_, reports));
+        if (scope_) {
+            deploy::tolerate_unrelated_faults(checks, topology_, reports, *scope_);
+        }
         if (how_.addition) {
             std::erase_if(checks,
                           [](const auto& each) { return each.verdict == deploy::Verdict::fine; });
@@ -307,7 +327,8 @@ private:
     }
 
     Status query_fence_devices() {
-        return machines_.take(deploy::fencing_steps(topology_, machines_.reports()));
+        return scope_ ? query_fence_devices_for(machines_, *scope_)
+                      : machines_.take(deploy::fencing_steps(topology_, machines_.reports()));
     }
 
     Status create_mirrors() {
@@ -360,6 +381,7 @@ private:
     std::set<std::string> named_{how_.use_disks.begin(), how_.use_disks.end()};
     Machines machines_{env_, topology_};
     NewDisks disks_{machines_, topology_, named_, how_.new_lun};
+    std::optional<deploy::WorkScope> scope_;
     std::vector<deploy::Step> migration_;
     HostSetup setup_;
     HostSetup networks_;

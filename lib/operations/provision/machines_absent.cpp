@@ -36,16 +36,31 @@ void Machines::leave_out_outdated_replicas() {
                  deploy::copy_on(reports_, *lun, node) == deploy::Copy::none)) {
                 continue;
             }
-            outdated_replicas_[name].insert(node);
-            deploy::NodeReport& report = reports_.at(node);
-            std::erase_if(report.mirrors, [&](const auto& each) { return each.name == name; });
-            for (const site::Volume& volume : lun->volumes) {
-                std::erase_if(report.disks, [&, &host = node](const deploy::DiskReport& disk) {
-                    return std::ranges::count(volume.replicas, site::Replica{host, disk.device}) >
-                           0;
-                });
-            }
+            omit_replica(*lun, node);
         }
+    }
+    for (const auto& [lun, node] : failed_replicas_) {
+        if (reports_.contains(node)) {
+            omit_replica(*topology_.lun(lun), node);
+        }
+    }
+}
+
+void Machines::leave_out(const std::string& lun, const std::string& node) {
+    if (topology_.lun(lun) != nullptr && reports_.contains(node)) {
+        failed_replicas_.emplace(lun, node);
+        omit_replica(*topology_.lun(lun), node);
+    }
+}
+
+void Machines::omit_replica(const site::Lun& lun, const std::string& node) {
+    outdated_replicas_[lun.name].insert(node);
+    deploy::NodeReport& report = reports_.at(node);
+    std::erase_if(report.mirrors, [&](const auto& each) { return each.name == lun.name; });
+    for (const site::Volume& volume : lun.volumes) {
+        std::erase_if(report.disks, [&](const deploy::DiskReport& disk) {
+            return std::ranges::count(volume.replicas, site::Replica{node, disk.device}) > 0;
+        });
     }
 }
 

@@ -41,7 +41,7 @@ struct Rollout {
     std::vector<site::VmDomain> later_vms{}; ///< the hosts must also suit these
     Plan tests{};                            ///< run once the topology is applied
     std::string new_lun{};                   ///< one that ADDITION creates
-    bool is_recovery = false;                ///< the VMs' existing faults do not prevent it
+    bool is_recovery = false;                ///< unrelated faults do not prevent it
 };
 struct NodesPlan {
     Plan plan;

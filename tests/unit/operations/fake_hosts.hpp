@@ -28,9 +28,11 @@ public:
         std::map<std::string, std::set<std::string>> devices; ///< of each running mirror
         std::set<std::string> files;
         bool has_bridge = false; ///< br0
+        std::function<void(deploy::NodeReport&)> fault{};
     };
     std::map<std::string, Host> hosts{{"h1", {}}, {"h2", {}}, {"h3", {}},
                                       {"h4", {}}, {"h5", {}}, {"h6", {}}};
+    std::set<std::string> dead_addresses; ///< of hosts or of their BMCs
 
     FakeHosts()
         : FakeEnvironment("") {
@@ -101,6 +103,11 @@ private:
         for (const deploy::NodeFile& file : request.write) {
             put(node, file.path, file.content);
         }
+        if (request.run && std::ranges::any_of(dead_addresses, [&](const std::string& address) {
+                return request.run->input.find("ip=" + address + "\n") != std::string::npos;
+            })) {
+            return deploy::Answer{{1, "", "Connection timed out"}, {}};
+        }
         return deploy::Answer{request.run ? run(node, request.run->argv) : process::Output(),
                               request.look ? probe(node, *request.look) : deploy::NodeReport()};
     }
@@ -158,6 +165,12 @@ private:
                 {name, disks.empty()
                            ? not_configured
                            : std::array{none, fresh, data}.at(static_cast<std::size_t>(metadata))});
+        }
+        for (const std::string& address : questions.addresses) {
+            report.reach.push_back({address, dead_addresses.contains(address) ? "no answer" : ""});
+        }
+        if (host.fault) {
+            host.fault(report);
         }
         return report;
     }
