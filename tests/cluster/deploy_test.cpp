@@ -179,6 +179,31 @@ TEST_F(Deploy, nodes_reboot_while_guests_count) {
     play({"reboots", "nodes reboot, and lose their power", reboots});
 }
 
+/// Another host has lost its storage network, and the PDU of its site does not respond.
+EventResult replaced_beside_faults(Stage& stage) {
+    Script script(stage);
+    type(script, "twinsite drain node rz1-b --yes && twinsite drain node rz2-b --yes");
+    script.run("rz2-b", "systemctl disable --now corosync pacemaker", seconds(150));
+    script.must(script.lab().order({"replace", "rz2-b"}, seconds(120)), "a new machine");
+    script.must(script.lab().cut({"rz1-b", "storage"}), "cut");
+    script.must(script.lab().power("pdu-rz1", "hang"), "the PDU stops responding");
+    type(script, "twinsite node replace rz2-b --yes >/tmp/said 2>&1; cat /tmp/said; "
+                 "grep -q '10.77.2.12: ' /tmp/said && "
+                 "grep -q 'warning.*outlets of rz1-b' /tmp/said && "
+                 "crm_mon -1 | grep -i 'rz2-b.*standby' && crm_node -p | grep rz2-b");
+    script.must(script.lab().power("pdu-rz1", "resume"), "the PDU responds");
+    script.must(script.lab().join({"rz1-b", "storage"}), "join");
+    type(script, "twinsite undrain node rz1-b --yes && twinsite undrain node rz2-b --yes");
+    await_home(script, seconds(180));
+    script.must_not_restart();
+    return script.done();
+}
+
+TEST_F(Deploy, a_host_is_replaced_while_other_things_are_broken) {
+    have_a_cluster();
+    play({"replace-beside-faults", "a host is replaced beside two faults", replaced_beside_faults});
+}
+
 EventResult every_year(Stage& stage) {
     Script script(stage);
     type(script, "twinsite drain node rz2-a --yes --wait 300");
@@ -197,6 +222,31 @@ EventResult every_year(Stage& stage) {
 TEST_F(Deploy, nodes_are_replaced_and_leave_while_guests_count) {
     have_a_cluster();
     play({"every-year", "a storage host is replaced, and two hosts leave", every_year});
+}
+
+/// The lab's topology states none of them, like one of an earlier release.
+EventResult recommendations_followed(Stage& stage) {
+    Script script(stage);
+    type(script, R"sh(cd /etc/twinsite && twinsite --output json check >/tmp/found
+        jq --slurpfile found /tmp/found '
+            reduce ($found[0].findings[] | select(.code == "setting-recommended")) as $each (.;
+                ($each.where | split("/")[1:]) as $path |
+                ($each.remedy | capture(" to (?<value>[a-z0-9]+)").value | fromjson) as $value |
+                if $path[0] == "luns" then .luns[].mirror[$path[-1]] = $value
+                else setpath($path; $value) end)' topology.json >/tmp/new &&
+        cp /tmp/new topology.json && twinsite sync --yes && twinsite apply --yes --wait 120)sh");
+    script.run("rz2-a", "twinsite --output json check | "
+                        "jq -en 'input.findings | all(.code != \"setting-recommended\")' && "
+                        "crm_resource -r vm_rot -g migration_auto_converge | grep -x true && "
+                        "crm_resource -r mirror_red -g verify_days");
+    await_home(script, seconds(60));
+    script.must_not_restart();
+    return script.done();
+}
+
+TEST_F(Deploy, recommended_settings_are_applied_while_guests_count) {
+    have_a_cluster();
+    play({"recommended", "the settings of a new cluster are applied", recommendations_followed});
 }
 
 } // namespace
