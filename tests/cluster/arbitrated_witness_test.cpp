@@ -22,7 +22,7 @@ void lose_compute_host(Story& story) {
 EventResult away_and_a_host_dies(Stage& stage) {
     Story story(stage);
     story.must(story.lab().cut({"witness"}), "cut");
-    story.await_status("rz1-a", "IS UNREACHABLE");
+    story.await_status("rz1-a", "the witness IS UNREACHABLE");
     story.all_count(seconds(12));
     lose_compute_host(story);
     story.must(story.lab().power("rz1-b", "on"), "put it back");

@@ -67,9 +67,13 @@ EventResult guest_is_migrated_in_move(Stage& stage) {
     return script.done();
 }
 
-/// A node that was down has the old files, if the disk has moved: COMMAND says so, and mends it.
+/// A node that was down catches up, and COMMAND continues a move that has not ended.
 void finish_move(Script& script, const std::string& command) {
     script.run(admin, "crm_resource -r vm_rosa --clear");
+    await_settled(script, admin);
+    // In place of twinsite-catch-up.path, because this lab has no systemd.
+    script.run(admin, "test ! -e /var/lib/twinsite/nodes-outdated || twinsite await-nodes",
+               seconds(180));
     await_settled(script, admin);
     if (script.lab().on(admin, "cibadmin -Q | grep move_phase")) {
         type(script, "twinsite " + command);

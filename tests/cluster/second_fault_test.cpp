@@ -228,7 +228,8 @@ EventResult unrelated_witnesses(Stage& stage) {
     drill.all_count(seconds(4));
     drill.must(drill.lab().join({"witness"}), "reconnect the witness");
     for (const char* node : {"rz1-a", "rz2-a"}) {
-        drill.eventually(node, "twinsite --output json status | grep 'belong to one etcd cluster'");
+        drill.eventually(node,
+                         "twinsite --output json status | grep 'must belong to one etcd cluster'");
     }
     drill.must(drill.lab().cut(), "partition");
     drill.stay_down(all_guests, seconds(25));

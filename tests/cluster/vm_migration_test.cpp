@@ -161,7 +161,13 @@ void break_network_and_retry(Script& script) {
     const Journey journey = break_network(script);
     must_stay(script, journey);
     script.must(stage.heard_on(journey.guest) == journey.source, "it did not stay at its source");
-    script.run(journey.target, "twinsite --output json status | grep vm-migration-waiting");
+    // It does not during an attempt, and the second one begins after 30 s.
+    script.await(seconds(40), "status shows that the migration waits", [&] {
+        return script.lab().on(journey.target,
+                               "twinsite --output json status | grep vm-migration-waiting")
+                   ? ""
+                   : "it does not";
+    });
     script.must(script.lab().join({journey.source, "cluster"}), "join");
     script.await(seconds(300), "the migration is retried",
                  [&] { return stage.heard_on(journey.guest) == journey.target ? "" : "not yet"; });
@@ -239,21 +245,15 @@ EventResult storage_host_loses_power(Stage& stage) {
     const std::string near = plan.site_of(std::string(trim(dc)));
     const auto nodes = nodes_of(plan, other_site(plan, near));
     const std::string& storage = nodes.front();
-    const auto guests = guests_on(script, nodes.back());
-    if (guests.empty()) {
+    if (guests_on(script, nodes.back()).empty()) {
         return script.done();
     }
-    const Journey journey{guests.front(), nodes.back(), nodes_of(plan, near).back()};
+    // First, because a suspended mirror refuses the login of the target's emulator.
+    const Journey journey = depart(script, nodes.back(), nodes_of(plan, near).back());
     const std::string of_before = failed_migration(script, journey);
     // With a write under way. Else so small a guest has left before the plug is pulled.
     script.run(storage, "drbdadm suspend-io all");
-    script.run(journey.target,
-               fmt::format("crm_resource --move -r vm_{} -N {}", journey.guest, journey.target));
-    script.await(seconds(30), "the target waits for it", [&] {
-        return script.lab().on(journey.target, fmt::format("pgrep -f '[g]uest={}'", journey.guest))
-                   ? ""
-                   : "no emulator";
-    });
+    script.run(journey.target, fmt::format("pkill -CONT -f '[g]uest={}'", journey.guest));
     script.must(script.lab().power(storage, "off"), "pull the plug");
     script.await(seconds(30), "the LUN is away",
                  [&] { return still_heard(stage, {journey.guest}); });
@@ -264,7 +264,7 @@ EventResult storage_host_loses_power(Stage& stage) {
     script.tell(said);
     const GuestReport report = script.so_far(journey.guest);
     script.must(report.longest_pause < 30, "the failover waited for the agent's storage timeout");
-    script.must(report.restarts == 0, "it was restarted");
+    script.must(report.restarts == journey.restarts, "it was restarted");
     script.must(script.lab().power(storage, "on"), "put the plug back");
     forget_and_go_home(script, journey, journey.target);
     return script.done();

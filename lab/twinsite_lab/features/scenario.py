@@ -24,7 +24,7 @@ Step = tuple[str, Callable[[Lab], None]]
 
 
 def add_options(command: argparse.ArgumentParser) -> None:
-    command.add_argument("--part", action="append", metavar="PART[:STEP,...]",
+    command.add_argument("--part", action="append", required=True, metavar="PART[:STEP,...]",
                          help=f"{', '.join(PARTS)} or none; may be repeated. STEP+ includes the steps after it")
     command.add_argument("--policy", choices=list(cluster.WITNESSES), default="keep-home", help="default: keep-home")
     command.add_argument("--keep", action="store_true", help="leave the lab running afterwards")
@@ -61,7 +61,7 @@ def play(lab: Lab, steps: list[Step]) -> None:
 
 
 def run(arguments: argparse.Namespace, lab_command: Callable[[list[str]], None]) -> None:
-    steps = [step for part in arguments.part or PARTS if part != "none" for step in select(part)]
+    steps = [step for part in arguments.part if part != "none" for step in select(part)]
     guest = image.ensure()
     began = time.monotonic()
     reuse = arguments.reuse or arguments.update

@@ -20,8 +20,8 @@ def expect(lab: Lab, state: str, node: str | None = None) -> None:
 
 
 def listings(lab: Lab) -> None:
-    for command, text in (("vm list", "running"), ("vm show", "serial, vnc"), ("vm load", "HOUR"), ("lun list", "up to date"),
-                          ("volume list", "ALLOCATED"), ("node list", "FREE")):  # fmt: skip
+    for command, text in (("vm list", "running"), ("vm show", "serial, vnc"), ("vm load", "HOUR"),
+                          ("lun list", "rz1-a: up to date"), ("volume list", "ALLOCATED"), ("node list", "FREE")):  # fmt: skip
         require(text in typed(lab, f"twinsite {command}"), f'"{command}" does not show "{text}"')
 
 

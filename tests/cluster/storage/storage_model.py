@@ -98,9 +98,11 @@ class Model:
         self.lines[self.operation] = len(output.splitlines()) - 1
         return output
 
-    def overwrite(self, arguments: str, volume: str, data: bytearray) -> None:
+    def overwrite(self, arguments: str, volume: str, data: bytearray, in_place: bool = False) -> None:
+        """A copy to another volume zeroes the rest of it."""
         self.run(arguments, volume)
-        self.volumes[volume][: len(data)] = data
+        old = self.volumes[volume]
+        self.volumes[volume] = data + old[len(data):] if in_place else data.ljust(len(old), b"\0")
 
     def add(self) -> None:
         provided(len(self.volumes) < MOST_VOLUMES)
@@ -146,7 +148,7 @@ class Model:
     def rollback(self) -> None:
         vm = self.pick([vm for vm, data in self.snapshots.items() if data != self.disk(vm)])
         self.set_running(vm, False)
-        self.overwrite(f"snapshot rollback {vm} saved", self.vms[vm], self.snapshots[vm])
+        self.overwrite(f"snapshot rollback {vm} saved", self.vms[vm], self.snapshots[vm], in_place=True)
 
     def clone(self) -> None:
         provided(len(self.vms) < 2)
@@ -179,7 +181,7 @@ class Model:
         arguments = f"restore vm:{vm} --from {BACKUPS} --backup {number}"
         if vm in self.vms and self.chance.random() < 0.5:
             self.set_running(vm, False)
-            self.overwrite(arguments, self.vms[vm], data)
+            self.overwrite(arguments, self.vms[vm], data, in_place=True)
         else:
             to = self.unused(len(data))
             self.overwrite(f"{arguments} --to {to}", to, data)
