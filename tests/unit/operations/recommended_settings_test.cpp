@@ -56,6 +56,16 @@ TEST_F(RecommendedSettings, include_a_limit_for_thin_pools) {
     EXPECT_THAT(recommended(), Contains("/policy/thin_commit_percent"));
 }
 
+TEST_F(RecommendedSettings, include_the_order_of_a_hosts_two_fence_devices) {
+    edit(hosts, setting({"pdus"}, R"({"pdu": {"site": "east", "address": "192.0.2.61",
+        "model": "auto", "snmp": {"version": "2c", "secret_file": "/etc/pdu"}}})"));
+    EXPECT_THAT(recommended(), ::testing::Not(Contains("/policy/pdu_before_bmc")));
+    edit(hosts, setting({"nodes", "h1", "power"}, R"([
+        {"bmc": "192.0.2.51", "user": "u", "secret_file": "/etc/bmc"},
+        {"pdu": "pdu", "outlet": "1"}])"));
+    EXPECT_THAT(recommended(), Contains("/policy/pdu_before_bmc"));
+}
+
 TEST_F(RecommendedSettings, include_an_order_for_several_luns) {
     add_lun_blue("west");
     EXPECT_THAT(recommended(), Contains("/luns/red/mirror/resync_priority"));
