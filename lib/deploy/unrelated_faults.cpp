@@ -1,9 +1,8 @@
-#include "lib/deploy/unrelated_faults.hpp"
-
 #include "lib/deploy/disks.hpp"
 
 #include <twinsite/deploy/plan.hpp>
 #include <twinsite/deploy/requirements.hpp>
+#include <twinsite/deploy/unrelated_faults.hpp>
 
 #include <algorithm>
 

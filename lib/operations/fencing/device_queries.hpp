@@ -1,8 +1,7 @@
 // Whether the nodes can read the fence devices, when nodes join a running cluster.
 #pragma once
 
-#include "lib/deploy/unrelated_faults.hpp"
-
+#include <twinsite/deploy/unrelated_faults.hpp>
 #include <twinsite/operations/machines.hpp>
 
 namespace twinsite::operations {

@@ -1,6 +1,5 @@
 // `deploy`: from hosts with the packages to a running cluster. Each run probes the hosts and plans
 // only what is missing.
-#include "lib/deploy/unrelated_faults.hpp"
 #include "lib/operations/fencing/device_queries.hpp"
 #include "lib/operations/fencing/device_tests.hpp"
 #include "lib/operations/fencing/watchdogs.hpp"
@@ -13,6 +12,7 @@
 #include <twinsite/base/text.hpp>
 #include <twinsite/deploy/firewall.hpp>
 #include <twinsite/deploy/requirements.hpp>
+#include <twinsite/deploy/unrelated_faults.hpp>
 #include <twinsite/operations/disks/new_disks.hpp>
 #include <twinsite/operations/disks/running_copies.hpp>
 #include <twinsite/operations/domains.hpp>
