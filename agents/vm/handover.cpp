@@ -156,7 +156,7 @@ void withdraw(const Context& context, const std::vector<std::string>& holders,
 /// Pacemaker starts a resource nowhere before it has probed every node without a history of it.
 Status have_probed(const Context& context, const std::string& target, const Deadline& deadline) {
     const std::string resource(context.request.resource());
-    log::notice("Pacemaker did not finish the migration to {0}: crm_resource --refresh "
+    log::notice("Pacemaker did not finish the migration on {0}: crm_resource --refresh "
                 "--resource {1} --node {0}",
                 target, resource);
     TRY(run(context, {"crm_resource", "--refresh", "--resource", resource, "--node", target},
@@ -302,6 +302,12 @@ void close_handover(const Context& context) {
     const Deadline deadline = briefly(context);
     for (const auto& [target, holders] : open_handovers(context, deadline).value_or(Handovers())) {
         withdraw(context, holders, deadline);
+    }
+}
+
+void settle_source_by_probe(const Context& context, const std::string& source) {
+    if (const Status probed = have_probed(context, source, for_the_cluster(context)); !probed) {
+        log::warning("cannot have {} probed: {}", source, probed.error().message);
     }
 }
 

@@ -31,6 +31,10 @@ enum class Standing {
 /// Pacemaker runs an action on this host, which has the guest: nothing is open any more.
 void close_handover(const Context& context);
 
+/// After the guest has arrived from SOURCE: has Pacemaker probe that host instead of stopping the
+/// resource there.
+void settle_source_by_probe(const Context& context, const std::string& source);
+
 /// After the guest is gone from here: has Pacemaker find it on a target that never confirmed it.
 /// Cannot fail, because what is left open keeps a start from running it twice.
 void settle_handover_after_stop(const Context& context, const DomainIdentity& identity);

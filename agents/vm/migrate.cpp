@@ -337,6 +337,65 @@ ocf::Outcome transfer(const Context& context, const Definition& definition, cons
                                   find_guest(context, definition, node, request), cause);
 }
 
+ocf::Outcome confirm_arrival(const Context& context) {
+    const auto definition = read_definition(context.settings.config);
+    const auto known = definition ? Result<std::optional<DomainIdentity>>(definition->identity)
+                                  : identity_without_definition(context, context.request.deadline);
+    if (!known || !*known) {
+        return ocf::Outcome::of(ocf::ExitCode::error, definition.error().message);
+    }
+    const DomainIdentity identity = **known;
+    context.note.write(identity);
+    // The guest arrives with the mark: until it is taken away, a monitor may find it left behind.
+    const auto held = hold_migration(context);
+    if (!held) {
+        log::warning("the migration marker may remain until the next migration: {}",
+                     held.error().message);
+    }
+    Judgement judgement;
+    Observation seen;
+    poll_until(context.clock, context.request.deadline, poll_interval, [&] {
+        seen = observe(context, identity, context.request.deadline);
+        judgement = judge(seen);
+        if (seen.domain.unconfirmed) {
+            // Pacemaker comes here only when the source has let go of it, and could not resume it.
+            static_cast<void>(context.hypervisor.resume(
+                identity, context.request.deadline.within(context.clock, look_timeout)));
+            return false;
+        }
+        // A process alone may stand paused and unconfirmed: only the daemon tells.
+        return seen.daemon != Answer::silent && judgement.verdict != Verdict::settling &&
+               judgement.verdict != Verdict::unknown;
+    });
+    close_handover(context); // also after a failure: Pacemaker stops it here then
+    if (seen.daemon == Answer::silent) {
+        return ocf::Outcome::of(
+            ocf::ExitCode::error,
+            fmt::format("cannot verify that the guest is running after migration: {}",
+                        seen.daemon_error));
+    }
+    switch (judgement.verdict) {
+    case Verdict::healthy:
+    case Verdict::degraded: // it arrived; the monitor says what is wrong with it
+        note_and_mark(context, identity, context.request.deadline);
+        set_stale_state_aside(context, identity);
+        context.health.forget();
+        context.newest.forget(); // of when it ran here before
+        context.newest.write(parse_newest_data(context.request.meta(newest_data_attribute)));
+        return definition && judgement.verdict == Verdict::healthy
+                   ? finish_start(context, *definition)
+                   : ocf::Outcome::ok();
+    case Verdict::stopped:
+        context.migration.remove();
+        return ocf::Outcome::of(ocf::ExitCode::error, "the guest did not arrive on this node");
+    case Verdict::settling:
+    case Verdict::failed:
+    case Verdict::unknown:
+        return ocf::Outcome::of(ocf::ExitCode::error, judgement.reason);
+    }
+    return ocf::Outcome::of(ocf::ExitCode::error, judgement.reason);
+}
+
 } // namespace
 
 ocf::Outcome VmAgent::migrate_to() {
@@ -389,63 +448,18 @@ ocf::Outcome VmAgent::migrate_to() {
 }
 
 ocf::Outcome VmAgent::migrate_from() {
-    const auto definition = read_definition(context_.settings.config);
-    const auto known = definition
-                           ? Result<std::optional<DomainIdentity>>(definition->identity)
-                           : identity_without_definition(context_, context_.request.deadline);
-    if (!known || !*known) {
-        return ocf::Outcome::of(ocf::ExitCode::error, definition.error().message);
+    if (context_.program.empty() || !context_.request.is_from_pacemaker()) {
+        return confirm_arrival(context_);
     }
-    const DomainIdentity identity = **known;
-    context_.note.write(identity);
-    // The guest arrives with the mark: until it is taken away, a monitor may find it left behind.
-    const auto held = hold_migration(context_);
-    if (!held) {
-        log::warning("the migration marker may remain until the next migration: {}",
-                     held.error().message);
+    Precedence cluster(context_);
+    ocf::Outcome outcome = confirm_arrival(context_);
+    const std::string source(context_.request.meta("migrate_source"));
+    // Until the resource is stopped there, Pacemaker would restart the guest to move it.
+    if (outcome.code == ocf::ExitCode::success && cluster.may_move_again() &&
+        std::ranges::count(member_nodes(cluster.cib()), source) > 0) {
+        settle_source_by_probe(context_, source);
     }
-    Judgement judgement;
-    Observation seen;
-    poll_until(context_.clock, context_.request.deadline, poll_interval, [&] {
-        seen = observe(context_, identity, context_.request.deadline);
-        judgement = judge(seen);
-        if (seen.domain.unconfirmed) {
-            // Pacemaker comes here only when the source has let go of it, and could not resume it.
-            static_cast<void>(context_.hypervisor.resume(
-                identity, context_.request.deadline.within(context_.clock, look_timeout)));
-            return false;
-        }
-        // A process alone may stand paused and unconfirmed: only the daemon tells.
-        return seen.daemon != Answer::silent && judgement.verdict != Verdict::settling &&
-               judgement.verdict != Verdict::unknown;
-    });
-    close_handover(context_); // also after a failure: Pacemaker stops it here then
-    if (seen.daemon == Answer::silent) {
-        return ocf::Outcome::of(
-            ocf::ExitCode::error,
-            fmt::format("cannot verify that the guest is running after migration: {}",
-                        seen.daemon_error));
-    }
-    switch (judgement.verdict) {
-    case Verdict::healthy:
-    case Verdict::degraded: // it arrived; the monitor says what is wrong with it
-        note_and_mark(context_, identity, context_.request.deadline);
-        set_stale_state_aside(context_, identity);
-        context_.health.forget();
-        context_.newest.forget(); // of when it ran here before
-        context_.newest.write(parse_newest_data(context_.request.meta(newest_data_attribute)));
-        return definition && judgement.verdict == Verdict::healthy
-                   ? finish_start(context_, *definition)
-                   : ocf::Outcome::ok();
-    case Verdict::stopped:
-        context_.migration.remove();
-        return ocf::Outcome::of(ocf::ExitCode::error, "the guest did not arrive on this node");
-    case Verdict::settling:
-    case Verdict::failed:
-    case Verdict::unknown:
-        return ocf::Outcome::of(ocf::ExitCode::error, judgement.reason);
-    }
-    return ocf::Outcome::of(ocf::ExitCode::error, judgement.reason);
+    return outcome;
 }
 
 } // namespace twinsite::vm

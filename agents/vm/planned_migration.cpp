@@ -267,9 +267,7 @@ ocf::Outcome PlannedMigration::arrive() {
                     {.host = target_, .retry = unix_time(), .reason = reason});
     }
     // migrate_from has to wait for these.
-    if (std::ranges::any_of(recorded_calls(cluster_->cib()), [this](const RecordedCall& call) {
-            return call.pending && !call.recurring && call.resource != resource_;
-        })) {
+    if (cluster_->has_other_actions()) {
         if (const Status kept = start_keeper(context_, transition_inputs(cluster_->cib())); !kept) {
             log::warning("the guest is not watched until migrate_from: {}", kept.error().message);
         }

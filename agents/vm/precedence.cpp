@@ -177,4 +177,23 @@ Result<bool> Precedence::would_continue(const std::string& target) const {
     return migrates_to(TRY(simulate(after)), context_.request.resource(), target);
 }
 
+bool Precedence::may_move_again() {
+    if (!is_aborted()) {
+        return false;
+    }
+    const std::vector<Movement>* now = has_other_actions() ? nullptr : movements();
+    if (now == nullptr ||
+        !migrates_to(*now, context_.request.resource(), context_.request.node())) {
+        return true;
+    }
+    static_cast<void>(is_aborted()); // the scheduler's answer may be outdated already
+    return !now_;
+}
+
+bool Precedence::has_other_actions() const {
+    return std::ranges::any_of(recorded_calls(cib()), [this](const RecordedCall& call) {
+        return call.pending && !call.recurring && call.resource != context_.request.resource();
+    });
+}
+
 } // namespace twinsite::vm

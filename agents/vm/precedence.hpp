@@ -40,6 +40,10 @@ public:
                                                    const std::vector<std::string>& yielded);
     /// Whether Pacemaker would go on with migrate_from if migrate_to succeeded now.
     [[nodiscard]] Result<bool> would_continue(const std::string& target) const;
+    /// For migrate_from: whether Pacemaker may move the guest again before the stop on its source.
+    [[nodiscard]] bool may_move_again();
+    /// Whether the next transition has to wait for the action of another resource.
+    [[nodiscard]] bool has_other_actions() const;
 
 private:
     [[nodiscard]] Result<std::vector<site::Movement>> simulate(const site::Xml& cib) const;

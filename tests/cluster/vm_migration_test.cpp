@@ -332,6 +332,40 @@ EventResult abandoned_for_the_source(Stage& stage) {
     return script.done();
 }
 
+/// The VM's monitor script makes the change, so that it comes during migrate_from.
+EventResult abandoned_before_the_stop(Stage& stage) {
+    Script script(stage);
+    await_home(script, seconds(120));
+    const std::string source = node_of_first_site(stage.plan(), false);
+    const auto guests = guests_on(script, source);
+    if (guests.empty()) {
+        return script.done();
+    }
+    Journey journey{guests.front(), source, node_of_first_site(stage.plan(), true)};
+    for (const std::string& node : stage.plan().node_names) {
+        script.run(node,
+                   fmt::format("printf '#!/bin/sh\\n{}\\n' >/tmp/arrived && chmod +x /tmp/arrived",
+                               node == journey.target
+                                   ? "! mkdir /tmp/banned || (" + ban_target(journey) + ")"
+                                   : "true"));
+    }
+    const std::string resource = "crm_resource -r vm_" + journey.guest;
+    script.run(source, resource + " -p monitor_scripts -v /tmp/arrived");
+    await_settled(script, source);
+    await_one_that_counts(script, journey, "one guest, and it counts");
+    journey.restarts = script.so_far(journey.guest).restarts;
+    script.run(source, resource + " --move -N " + journey.target);
+    for (const std::string& node : {journey.target, source}) {
+        script.await(seconds(120), "it runs on " + node,
+                     [&] { return stage.heard_on(journey.guest) == node ? "" : "not yet"; });
+    }
+    must_stay(script, journey);
+    script.run(source, resource + " -d monitor_scripts");
+    await_settled(script, source);
+    forget_and_go_home(script, journey, source);
+    return script.done();
+}
+
 EventResult abandoned_for_a_stop(Stage& stage) {
     Script script(stage);
     const Journey journey = depart_again(script);
@@ -416,6 +450,11 @@ EventResult abandoned_by_the_target(Stage& stage) {
 TEST(VmMigrationAbandoned, and_the_guest_is_wanted_back) {
     play({"vm-abandoned", "Pacemaker changes its mind during a migration",
           abandoned_for_the_source});
+}
+
+TEST(VmMigrationAbandoned, before_the_stop_on_the_source) {
+    play({"vm-dangling", "the destination is banned during migrate_from",
+          abandoned_before_the_stop});
 }
 
 TEST(VmMigrationAbandoned, and_the_guest_is_to_stop) {
