@@ -2,6 +2,7 @@
 
 #include "agents/vm/handover.hpp"
 #include "agents/vm/host_disks.hpp"
+#include "agents/vm/storage_watch.hpp"
 
 #include <twinsite/base/readiness.hpp>
 #include <twinsite/base/text.hpp>
@@ -37,6 +38,10 @@ constexpr Milliseconds quiet_time{2000};
 constexpr Milliseconds work_patience{60000};
 /// After that, Pacemaker is taken to have stopped on this node.
 constexpr Milliseconds cib_patience{120000};
+/// For a LUN's failover, with slow fencing. It must be shorter than hold_renewal.
+constexpr Milliseconds abort_patience{600000};
+/// Several of libiscsi's attempts. A qemu that has not continued by then no longer tries.
+constexpr Milliseconds reconnection_patience{120000};
 
 /// Without what keepers change themselves.
 std::string without_holds(site::Xml element) {
@@ -63,7 +68,7 @@ public:
         , follower_(context)
         , definition_(read_definition(context.settings.config)) {}
 
-    void hold();
+    void hold(bool transfer_is_unfinished);
     void await_migrate_from(const std::string& inputs);
 
 private:
@@ -103,6 +108,7 @@ private:
     void recover();
     void renew();
     void end(const std::string& token) const;
+    void await_abort();
     bool stay_blocked();
     void request_reload() const;
     void await_retry();
@@ -308,6 +314,33 @@ void Keeper::end(const std::string& token) const {
     }
 }
 
+/// A monitor would take the paused guest for a failed one. libvirt resumes it when qemu has reached
+/// its disks again, and has found the migration's connections closed.
+void Keeper::await_abort() {
+    const Deadline patience = Deadline::after(context_.clock, abort_patience);
+    const auto is_unfinished = [this] {
+        const Observation seen = observe(context_, definition_->identity,
+                                         Deadline::after(context_.clock, keeper_monitor_interval));
+        return !is_gone(seen) &&
+               (seen.daemon == Answer::silent || judge(seen).verdict == Verdict::settling);
+    };
+    const auto must_stop = [this] {
+        const bool partitioned = std::ranges::count(now_.members, target_) == 0 &&
+                                 is_away_from_its_lun(context_, cib(), target_);
+        return partitioned || now_.resource != first_.resource || shutdown_time(cib(), node_) ||
+               shutdown_time(cib(), target_);
+    };
+    Deadline limit = patience.within(context_.clock, reconnection_patience);
+    while (definition_ && is_unfinished() && !limit.passed(context_.clock) &&
+           pause(keeper_interval) && !must_stop()) {
+        restore_paths(context_, *definition_,
+                      Deadline::after(context_.clock, keeper_monitor_interval));
+        if (!probe_disks(context_, *definition_, patience, keeper_target_timeout)) {
+            limit = patience.within(context_.clock, reconnection_patience);
+        }
+    }
+}
+
 /// Whether the block has ended with a probe.
 bool Keeper::stay_blocked() {
     do {
@@ -374,7 +407,7 @@ void Keeper::await_retry() {
     }
 }
 
-void Keeper::hold() {
+void Keeper::hold(bool transfer_is_unfinished) {
     poll_until(context_.clock, Deadline::after(context_.clock, result_timeout), keeper_glance,
                [this] { return look() && has_failed_migration(); });
     if (!cib().name.empty() &&
@@ -385,6 +418,9 @@ void Keeper::hold() {
     retry_at_ =
         context_.clock.now() + seconds(std::max<std::int64_t>(hold_.retry - unix_time(), 0));
     first_ = now_;
+    if (transfer_is_unfinished) {
+        await_abort();
+    }
     if (hold_.host != node_ || target_has_guest() == false) {
         close_handover(context_);
     }
@@ -477,7 +513,11 @@ Status start_keeper(const Context& context, const std::string& task) {
 
 void keep_guest(const Context& context, const std::string& task) {
     Keeper keeper(context);
-    task == "hold" ? keeper.hold() : keeper.await_migrate_from(task);
+    if (task == hold_task || task == await_abort_task) {
+        keeper.hold(task == await_abort_task);
+    } else {
+        keeper.await_migrate_from(task);
+    }
 }
 
 } // namespace twinsite::vm

@@ -11,6 +11,9 @@ namespace twinsite::vm {
 
 /// The first argument of the agent's program when it is to become the keeper.
 inline constexpr std::string_view keeper_verb = "keep-guest";
+inline constexpr std::string_view hold_task = "hold";
+/// The same, after waiting for a transfer that libvirt has yet to end.
+inline constexpr std::string_view await_abort_task = "await-abort";
 
 /// What the keeper sees while the resource is blocked.
 struct BlockedVm {
@@ -36,8 +39,8 @@ Status write_hold(const Context& context, const site::Xml& cib,
                   const std::optional<site::MigrationHold>& hold,
                   const std::vector<site::Lease>& outdated);
 
-/// Replaces the resource's keeper. TASK is "hold" after a failure; after a success, it is the
-/// transition_inputs() with which Pacemaker would continue the migration.
+/// Replaces the resource's keeper. TASK is one of the above after a failure; after a success, it is
+/// the transition_inputs() with which Pacemaker would continue the migration.
 Status start_keeper(const Context& context, const std::string& task);
 [[nodiscard]] bool has_keeper(const Context& context);
 /// Whether there was one.

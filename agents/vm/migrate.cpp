@@ -25,6 +25,7 @@ using hypervisor::TargetView;
 constexpr Milliseconds poll_interval{300};
 constexpr Milliseconds target_timeout{15000};
 constexpr Milliseconds look_timeout{5000};
+constexpr Milliseconds stuck_disk_timeout{2000};
 /// libiscsi tries to reconnect at least every 30 s.
 constexpr Milliseconds reconnection_wait{45000};
 
@@ -307,6 +308,14 @@ ocf::Outcome transfer(const Context& context, const Definition& definition, cons
     request.in_vain = [&] {
         return plan.must_abort() || outage.look() || plan.deadline().passed(context.clock);
     };
+    // qemu flushes the disks before the last pages, and takes no abort until they respond. They
+    // may not before Pacemaker has failed them over, which waits for this action.
+    bool stuck = false;
+    request.cannot_wait = [&] {
+        stuck = stuck || (arrive_paused && plan.has_yielded() && plan.can_abort() &&
+                          !probe_disks(context, definition, plan.deadline(), stuck_disk_timeout));
+        return stuck;
+    };
     hypervisor::MigrationProgress last;
     const auto migrated = context.migrator.migrate(
         definition.identity, request,
@@ -325,6 +334,10 @@ ocf::Outcome transfer(const Context& context, const Definition& definition, cons
         context.newest.forget(); // from now on its new host knows
         context.health.forget();
         return plan.arrive();
+    }
+    if (stuck) {
+        log::notice("the guest's storage is unreachable, so the migration may end later");
+        return plan.yield_unfinished();
     }
     std::string cause = outage.found() ? DiskOutage::sentence() : migrated.error().message;
     if (!plan.has_yielded()) {

@@ -40,7 +40,8 @@ std::int64_t in_mib(std::uint64_t bytes) {
 PlannedMigration::PlannedMigration(const Context& context, std::string target)
     : context_(context)
     , resource_(context.request.resource())
-    , target_(std::move(target)) {
+    , target_(std::move(target))
+    , keeper_task_(hold_task) {
     if (context.program.empty() || !context.request.is_from_pacemaker()) {
         return;
     }
@@ -138,8 +139,12 @@ bool PlannedMigration::must_yield() {
     return has_yielded();
 }
 
+bool PlannedMigration::can_abort() const {
+    return !context_.settings.hypervisor.starts_with("xen");
+}
+
 bool PlannedMigration::must_abort() {
-    if (cluster_ && context_.settings.hypervisor.starts_with("xen") &&
+    if (cluster_ && !can_abort() &&
         (!cluster_->is_aborted() ||
          std::ranges::count(member_nodes(cluster_->cib()), target_) > 0)) {
         return false;
@@ -195,7 +200,7 @@ ocf::Outcome PlannedMigration::hold(ocf::Outcome failure, const site::MigrationH
     withdraw_progress();
     std::vector<site::Lease> outdated = own_leases(site::hold_token(resource_));
     std::ranges::copy(own_leases(site::block_token(resource_)), std::back_inserter(outdated));
-    const Status held = start_keeper(context_, "hold").and_then([&] {
+    const Status held = start_keeper(context_, std::string(keeper_task_)).and_then([&] {
         return write_hold(context_, cluster_ ? cluster_->cib() : site::Xml(), wanted, outdated);
     });
     if (!held) {
@@ -234,6 +239,11 @@ ocf::Outcome PlannedMigration::yield() {
         "the migration was interrupted so that Pacemaker can " + one_line(held_up_, 120);
     return hold(ocf::Outcome::of(ocf::ExitCode::error, reason),
                 {.host = context_.request.node(), .retry = unix_time(), .reason = reason});
+}
+
+ocf::Outcome PlannedMigration::yield_unfinished() {
+    keeper_task_ = await_abort_task;
+    return yield();
 }
 
 ocf::Outcome PlannedMigration::give_up(ocf::Outcome failure) {

@@ -30,12 +30,15 @@ public:
     /// The same during the transfer. Xen cannot abort one: the guest would arrive when nobody is
     /// left to resume it. It therefore yields only if its target has left the cluster.
     [[nodiscard]] bool must_abort();
+    [[nodiscard]] bool can_abort() const;
     [[nodiscard]] bool has_yielded() const { return !held_up_.empty(); }
     void report(const hypervisor::MigrationProgress& progress);
 
     /// The guest is running here, and nowhere else. FAILURE is returned, and CAUSE is for `status`.
     ocf::Outcome stay(ocf::Outcome failure, const std::string& cause = {});
     ocf::Outcome yield();
+    /// The same for a guest that may still be paused here, until its storage returns.
+    ocf::Outcome yield_unfinished();
     /// The guest is on the target.
     ocf::Outcome arrive();
     /// Pacemaker is to recover the guest. FAILURE is returned.
@@ -58,6 +61,7 @@ private:
     std::optional<site::MigrationHold> earlier_;
     bool repeats_yield_ = false;
     std::string held_up_;
+    std::string_view keeper_task_;
     std::optional<TimePoint> reported_;
 };
 

@@ -186,6 +186,8 @@ public:
         problem_ = limited ? "" : limited.error().message;
     }
 
+    [[nodiscard]] bool disconnect() { return connections_ && connections_->break_now(); }
+
     /// What to add to a report of a migration that does not end; "" when the limit is set.
     [[nodiscard]] std::string problem() const {
         const std::string& why = connections_ ? problem_ : connections_.error().message;
@@ -210,6 +212,7 @@ public:
         const auto progress = connection_.call<MigrationProgress>(
             Deadline::after(connection_.clock(), question_timeout),
             [identity = identity_](virConnectPtr open) { return ask(open, identity); });
+        timed_out_ = !progress && progress.error().kind == ErrorKind::timeout;
         if (!progress) {
             return;
         }
@@ -221,6 +224,8 @@ public:
     }
 
     [[nodiscard]] bool in_post_copy() const { return post_copy_; }
+    /// In the last look().
+    [[nodiscard]] bool has_timed_out() const { return timed_out_; }
 
     /// Whether qemu has taken the request. It may have completed the migration before.
     bool abort() { return on_domain(virDomainAbortJob).has_value(); }
@@ -287,6 +292,7 @@ private:
     MigrationRequest request_;
     unsigned downtime_ms_ = 0;
     bool post_copy_ = false;
+    bool timed_out_ = false;
 };
 
 } // namespace
@@ -328,7 +334,13 @@ Status migrate(LibvirtConnection& connection, const DomainIdentity& identity,
     // qemu takes no abort while it sends the last pages, and the guest is lost if nobody waits.
     const Deadline end(deadline.within(clock, peer_timeout).at() + abort_timeout);
     bool aborted = false;
+    bool unresponsive = supervisor.has_timed_out();
     do {
+        if (unresponsive && request.cannot_wait && request.cannot_wait() && peer.disconnect()) {
+            auto last = running.wait(clock, Deadline::after(clock, prompt_abort));
+            return last ? *std::move(last)
+                        : fail(ErrorKind::timeout, "the migration's connections were closed");
+        }
         aborted = aborted || (!supervisor.in_post_copy() && supervisor.abort());
         const auto ended = running.wait(clock, Deadline::after(clock, prompt_abort));
         if (ended && *ended) {
@@ -338,6 +350,7 @@ Status migrate(LibvirtConnection& connection, const DomainIdentity& identity,
         if (ended || (aborted && supervisor.guest_is_running())) {
             return fail(ErrorKind::timeout, "the migration was aborted at its deadline");
         }
+        unresponsive = true;
     } while (!end.passed(clock));
     return fail(ErrorKind::timeout,
                 "the migration timed out, and its abort was not confirmed" + peer.problem());

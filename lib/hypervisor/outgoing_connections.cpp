@@ -160,4 +160,15 @@ Result<unsigned> OutgoingConnections::break_when_silent(Milliseconds timeout) {
     return limited;
 }
 
+Status OutgoingConnections::break_now() {
+    const auto now = TRY(connections());
+    for (const Connection& connection : now) {
+        if (!old_peers_.contains(connection.peer) &&
+            ::shutdown(connection.socket.get(), SHUT_RDWR) != 0 && errno != ENOTCONN) {
+            return fail(error_from_errno(errno, "shutdown"));
+        }
+    }
+    return {};
+}
+
 } // namespace twinsite::hypervisor

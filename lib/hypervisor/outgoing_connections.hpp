@@ -40,6 +40,8 @@ public:
     /// the caller is gone. Returns how many connections there are.
     /// Errors: not_found when the process has ended.
     Result<unsigned> break_when_silent(Milliseconds timeout);
+    /// Breaks each connection to a new peer at once. Errors as break_when_silent().
+    Status break_now();
 
 private:
     struct Connection {

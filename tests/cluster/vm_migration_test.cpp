@@ -248,10 +248,12 @@ EventResult storage_host_loses_power(Stage& stage) {
     if (guests_on(script, nodes.back()).empty()) {
         return script.done();
     }
+    // So small a guest would otherwise fit in the socket buffers, and leave before the failure.
+    script.must(script.lab().order({"slow-migrations", nodes.back(), "100"}), "slow the link");
     // First, because a suspended mirror refuses the login of the target's emulator.
     const Journey journey = depart(script, nodes.back(), nodes_of(plan, near).back());
     const std::string of_before = failed_migration(script, journey);
-    // With a write under way. Else so small a guest has left before the plug is pulled.
+    // With a write under way.
     script.run(storage, "drbdadm suspend-io all");
     script.run(journey.target, fmt::format("pkill -CONT -f '[g]uest={}'", journey.guest));
     script.must(script.lab().power(storage, "off"), "pull the plug");
@@ -265,8 +267,45 @@ EventResult storage_host_loses_power(Stage& stage) {
     const GuestReport report = script.so_far(journey.guest);
     script.must(report.longest_pause < 30, "the failover waited for the agent's storage timeout");
     script.must(report.restarts == journey.restarts, "it was restarted");
+    script.must(script.lab().order({"slow-migrations", journey.source, "0"}), "restore the link");
     script.must(script.lab().power(storage, "on"), "put the plug back");
     forget_and_go_home(script, journey, journey.target);
+    return script.done();
+}
+
+/// qemu takes no abort while it waits for a write before the last pages. The source loses its way
+/// to the LUN first, so that it gets that far.
+EventResult storage_host_loses_power_at_the_end(Stage& stage) {
+    Script script(stage);
+    await_home(script, seconds(120));
+    const SitePlan& plan = stage.plan();
+    const std::string dc = script.run(stage.observer({}), "crmadmin --dc_lookup --quiet");
+    const std::string near = plan.site_of(std::string(trim(dc)));
+    const auto nodes = nodes_of(plan, other_site(plan, near));
+    const auto guests = guests_on(script, nodes.back());
+    if (guests.empty()) {
+        return script.done();
+    }
+    const Journey journey{guests.front(), nodes.back(), nodes_of(plan, near).back()};
+    // Not a rule on the source: libiscsi never retries after connect() itself has failed.
+    script.run(nodes.front(),
+               fmt::format("for each in {}; do ip rule add to $each sport 3260 blackhole; done && "
+                           "crm_resource --move -r vm_{} -N {}",
+                           trim(script.run(journey.source, "hostname --all-ip-addresses")),
+                           journey.guest, journey.target));
+    const std::string is_paused =
+        fmt::format("virsh domstate --reason {} | grep 'paused (migrating)'", journey.guest);
+    script.await(seconds(30), "it is paused for the last pages",
+                 [&] { return script.lab().on(journey.source, is_paused) ? "" : "not yet"; });
+    script.must(script.lab().power(nodes.front(), "off"), "pull the plug");
+    const TimePoint pulled = stage.now();
+    script.await(seconds(120), "all guests count",
+                 [&] { return stage.missing_counts(plan.guest_names()); });
+    script.must(stage.now() - pulled < seconds(30), "the failover waited for the migration");
+    script.run(journey.source, "grep 'migration may end later' /var/log/pacemaker/pacemaker.log");
+    script.must(script.lab().power(nodes.front(), "on"), "put the plug back");
+    forget_and_go_home(script, journey, journey.target);
+    script.must(script.so_far(journey.guest).restarts == 0, "it was restarted");
     return script.done();
 }
 
@@ -497,6 +536,11 @@ TEST(VmMigrationCut, the_target_loses_power) {
 TEST(VmMigrationCut, the_storage_host_loses_power) {
     play({"vm-storage", "its LUN's host loses power while a guest migrates",
           storage_host_loses_power});
+}
+
+TEST(VmMigrationCut, the_storage_host_loses_power_before_the_last_pages) {
+    play({"vm-storage-late", "its LUN's host loses power while a guest is paused for migration",
+          storage_host_loses_power_at_the_end});
 }
 
 TEST(VmMigrationCut, the_source_loses_power) {

@@ -4,11 +4,11 @@ import functools
 import time
 from collections.abc import Callable, Iterable
 
-from .. import network, power
+from .. import network, power, slow
 from .counter import Counter
 from .events import measure
 from .lab import RECOVERY, Lab, once, require, wait_for
-from .planned_work import await_arrival, await_finding, come_to_rest, guests_on, host_of
+from .planned_work import await_arrival, await_finding, come_to_rest, designated_controller, elect, guests_on, host_of, slowly
 
 # The commands run on rz1-a, so the faults strike rz2. Each guest has its volume and its host.
 STORAGE_HOST, COMPUTE_HOST = "rz2-a", "rz2-b"
@@ -182,6 +182,36 @@ def growth(lab: Lab) -> None:
     event(lab, "power cut after volume grow", action, guests_on(node), [STORAGE_HOST])
 
 
+def switchover(lab: Lab) -> None:
+    """The storage host fails while guests are paused for the last pages of their migration."""
+    node, source, target = lab.node(STORAGE_HOST), lab.node(COMPUTE_HOST), lab.node("rz1-b")
+    migrating = sorted(guests_on(source))
+    require(bool(migrating), f"{source.name} has no guests")
+    if designated_controller(lab) is node:  # a new one would not wait for the migrations
+        elect(lab, lab.admin)
+    moves = "".join(f'<rsc_location id="cli-prefer-vm_{name}" rsc="vm_{name}" node="{target.name}" score="INFINITY"/>'
+                    for name in migrating)
+
+    def action() -> None:
+        with slowly(lab, 100):
+            lab.output(f"cibadmin --modify --scope constraints --xml-text '<constraints>{moves}</constraints>'")
+            for name in migrating:
+                await_finding(lab, "vm-migrating", f"vm_{name}", "MiB")
+            lab.output("ip rule add sport 3260 blackhole && ip rule add sport 2049 blackhole", node)
+            slow.limit_migrations(source, 0)
+            wait_for("the last pages", lambda: not lab.output("virsh --quiet list --state-running", source), 30, interval=0.5)
+            lab.power_off(node)
+        await_writes(lab)
+        for name in migrating:
+            lab.output(f"grep 'vm_{name}.*may end later' /var/log/pacemaker/pacemaker.log", source)
+            await_arrival(lab, name, target)
+        lab.hosts.settle()
+        for name in migrating:
+            lab.output(f"crm_resource --clear --resource vm_{name}")
+
+    event(lab, "power cut at the end of migrations", action, guests_on(node), [STORAGE_HOST])
+
+
 def cold_start(lab: Lab) -> None:
     """One volume holds a member of a guest's RAID, and another a file system with a label."""
     server = lab.hosts.location("target_rz2")
@@ -210,4 +240,4 @@ def stop(lab: Lab) -> None:
 
 
 STEPS = (guests, defaults, storage_host_cables, compute_host_cables, short_outage, guest_uplinks, switch_reboot, broken_grant_key,
-         growth, cold_start, stop)
+         growth, switchover, cold_start, stop)

@@ -49,6 +49,44 @@ TEST_F(Keeping, the_guest_is_probed_soon_and_the_hold_ends_with_the_back_off) {
     EXPECT_EQ(handover["b"], "");
 }
 
+TEST_F(Keeping, an_unfinished_transfer_is_awaited_before_the_probe) {
+    fail_migration(1);
+    const hypervisor::DomainIdentity identity = host.domain.value().identity;
+    host.pause_guest(hypervisor::PauseReason::migration, hypervisor::Job::silent);
+    host.disks_answer = false;
+    host.later(5min, [&] { host.disks_answer = true; });
+    host.later(6min, [&] { host.run_guest(identity); });
+    EXPECT_GE(keep("await-abort"), 6min);
+    EXPECT_TRUE(ran(probe));
+    EXPECT_FALSE(ran("crm_resource --fail"));
+}
+
+TEST_F(Keeping, a_guest_that_does_not_reconnect_to_its_storage_is_given_up_early) {
+    fail_migration(1);
+    host.pause_guest(hypervisor::PauseReason::migration, hypervisor::Job::silent);
+    const Milliseconds acted = keep("await-abort");
+    EXPECT_GE(acted, 2min);
+    EXPECT_LT(acted, 3min);
+}
+
+TEST_F(Keeping, an_unfinished_transfer_is_not_awaited_in_an_arbitrated_partition) {
+    arbitrated = true;
+    fail_migration(1);
+    host.disks_answer = false;
+    host.pause_guest(hypervisor::PauseReason::migration, hypervisor::Job::silent);
+    node("b").set("in_ccm", "false");
+    EXPECT_LT(keep("await-abort"), 30s);
+}
+
+TEST_F(Keeping, a_transfer_whose_storage_never_returns_is_given_up) {
+    fail_migration(1);
+    host.disks_answer = false;
+    host.pause_guest(hypervisor::PauseReason::migration, hypervisor::Job::silent);
+    const Milliseconds acted = keep("await-abort");
+    EXPECT_GE(acted, 10min);
+    EXPECT_LT(acted, 11min);
+}
+
 TEST_F(Keeping, a_probe_that_finds_the_guest_removes_the_migration_that_brought_it) {
     set("CRM_meta_interval", "10000");
     perform("monitor");

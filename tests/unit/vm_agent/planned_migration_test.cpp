@@ -188,6 +188,27 @@ TEST_F(PlannedMigrations, it_yields_to_recovery_at_once) {
     EXPECT_THAT(held().targets, IsEmpty());
 }
 
+TEST_F(PlannedMigrations, a_guest_that_is_paused_for_lost_storage_does_not_delay_its_failover) {
+    fail_transfers();
+    host.during_migration = [this] {
+        const hypervisor::MigrationRequest& request = host.migration;
+        host.pause_guest(hypervisor::PauseReason::migration, hypervisor::Job::silent);
+        host.disks_answer = false;
+        EXPECT_FALSE(request.cannot_wait()) << "nothing waits for this action";
+        replan(std::string(migration) + fencing);
+        clock.pause(2s);
+        EXPECT_TRUE(request.in_vain());
+        host.disks_answer = true;
+        EXPECT_FALSE(request.cannot_wait()) << "the last pages are merely slow";
+        host.disks_answer = false;
+        EXPECT_TRUE(request.cannot_wait());
+    };
+    EXPECT_EQ(perform("migrate_to").code, ExitCode::error);
+    EXPECT_TRUE(is_blocked());
+    EXPECT_TRUE(ran("vm-agent keep-guest await-abort"));
+    EXPECT_LT(took, 10s);
+}
+
 TEST_F(PlannedMigrations, a_xen_transfer_runs_to_its_end) {
     set("hypervisor", "xen:///system");
     host.migration_takes = 10min;
