@@ -51,8 +51,9 @@ MINUTES = {name: minutes for minutes, names in {
     15: "storage_kinds truth weekly recovery tpm_reservations datastore_images",
     20: "unit host quick_start minimal_qemu load remote power xen vmware",
     25: "console by_hand_pcs by_hand_crm life_cycle isolation disk_moves fuzz",
-    30: "networks_backups safety second_fault multipath package campaign vm_migration",
-    45: "drbd_9 two_hosts stock_hosts long_outage one_fault planned_work arbitrated sanitize upgrade upgrade-release deploy",
+    30: "networks_backups safety second_fault multipath package campaign",
+    45: "drbd_9 two_hosts stock_hosts long_outage one_fault planned_work arbitrated sanitize upgrade upgrade-release deploy "
+        "vm_migration",
     75: "xen_cluster",
 }.items() for name in names.split()}
 UNKNOWN_MINUTES = 30
