@@ -23,6 +23,7 @@ using namespace twinsite;
 
 /// Longer than a planned move of the server.
 constexpr std::chrono::seconds server_timeout{8};
+constexpr std::chrono::seconds reconnect_timeout{4};
 constexpr std::chrono::seconds unmount_wait{2};
 /// For guests that are still migrating away, or that stay because they cannot.
 constexpr std::chrono::days longest_unmount{30};
@@ -83,6 +84,9 @@ private:
         const Deadline soon = request_.deadline.within(clock_, server_timeout);
         const Status works = mounted ? datastore::ping_server(name_, runner_, soon)
                                      : datastore::mount_datastore(name_, ip, runner_, soon);
+        if (!works) {
+            reconnect();
+        }
         report_reachable(works.has_value());
         keep_lease_alive();
         const std::string problem = works ? "" : mounted ? "unresponsive" : "unmounted";
@@ -93,6 +97,14 @@ private:
             static_cast<void>(write_note(marker_, problem));
         }
         return {};
+    }
+
+    void reconnect() {
+        const Status done = datastore::reconnect_if_stalled(
+            name_, runner_, Deadline::after(clock_, reconnect_timeout));
+        if (!done) {
+            log::warning("guests may lose their locks in a failover: {}", done.error().message);
+        }
     }
 
     /// It also runs while Pacemaker does not, because guests may.
@@ -116,7 +128,9 @@ private:
         poll_until(clock_, Deadline::after(clock_, longest_unmount), Milliseconds(500), [&] {
             if (next_request.passed(clock_)) { // with a timeout, because it keeps the mount busy
                 next_request = Deadline::after(clock_, keepalive_interval);
-                static_cast<void>(datastore::ping_server(name_, runner_, next_request));
+                if (!datastore::ping_server(name_, runner_, next_request)) {
+                    reconnect();
+                }
             }
             return read_file(marker_).has_value() ||
                    ::umount2(datastore::mount_point(name_).c_str(), 0) == 0 || errno != EBUSY;

@@ -13,12 +13,30 @@ namespace twinsite::datastore {
 
 namespace {
 
-/// The client derives its TCP keepalive (1 s) and user timeout (3 s) from timeo and retrans, and
-/// finds a server that has moved through them. Hosts look for files that others have just created.
+/// Hosts look for files that others have just created.
 constexpr const char* nfs_options =
     "vers=4.2,hard,timeo=10,retrans=2,retry=0,lookupcache=positive,nosuid,nodev,noexec";
 constexpr Milliseconds longest_ping{3000};
 constexpr Milliseconds exit_time{1500};
+
+std::string bracketed(const std::string& ip) {
+    return ip.find(':') == std::string::npos ? ip : "[" + ip + "]";
+}
+
+/// The attribute "dstaddr" of each RPC transport to IP. Writing it makes the kernel reconnect.
+std::vector<std::filesystem::path> transports_to(const std::string& ip) {
+    namespace fs = std::filesystem;
+    std::vector<fs::path> found;
+    std::error_code error;
+    for (fs::recursive_directory_iterator entry("/sys/kernel/sunrpc/xprt-switches", error);
+         !error && entry != fs::recursive_directory_iterator(); entry.increment(error)) {
+        if (entry->path().filename() == "dstaddr" &&
+            canonical_address(std::string(trim(read_file(entry->path()).value_or("")))) == ip) {
+            found.push_back(entry->path());
+        }
+    }
+    return found;
+}
 
 Status force_unmount(const std::string& name, process::CommandRunner& runner,
                      const Deadline& deadline, const std::filesystem::path& table) {
@@ -72,7 +90,7 @@ Result<std::map<std::string, std::string>> mounted_datastores(const std::filesys
 
 Status mount_datastore(const std::string& name, const std::string& ip,
                        process::CommandRunner& runner, const Deadline& deadline) {
-    const std::string source = ip.find(':') == std::string::npos ? ip + ":/" : "[" + ip + "]:/";
+    const std::string source = bracketed(ip) + ":/";
     const auto output = TRY(runner.run(
         {{"mount", "--mkdir", "-t", "nfs4", "-o", nfs_options, source, mount_point(name)}, {}, {}},
         deadline));
@@ -83,6 +101,33 @@ Status ping_server(const std::string& name, process::CommandRunner& runner,
                    const Deadline& deadline) {
     return runner.run_ok({{"stat", "--file-system", mount_point(name)}, {}, {}}, deadline)
         .map([](const std::string&) {});
+}
+
+Status reconnect_if_stalled(const std::string& name, process::CommandRunner& runner,
+                            const Deadline& deadline) {
+    const auto mounts = TRY(mounted_datastores());
+    const auto mount = mounts.find(name);
+    if (mount == mounts.end()) {
+        return {};
+    }
+    const std::string& ip = mount->second;
+    const std::string connections =
+        TRY(runner.run_ok({{"ss", "--tcp", "--numeric", "--info", "state", "established", "dst",
+                            bracketed(ip) + ":2049"},
+                           {},
+                           {}},
+                          deadline));
+    if (connections.find(" backoff:") == std::string::npos) {
+        return {};
+    }
+    const auto transports = transports_to(ip);
+    if (transports.empty()) {
+        return fail(ErrorKind::not_found, "sysfs lists no RPC transport to " + ip);
+    }
+    for (const auto& attribute : transports) { // the write can block
+        TRY(runner.run_ok({{"tee", attribute.string()}, ip + "\n", {}}, deadline));
+    }
+    return {};
 }
 
 Status cancel_pending_writes(const std::vector<std::string>& disk_paths,

@@ -23,6 +23,12 @@ Status mount_datastore(const std::string& name, const std::string& ip,
 Status ping_server(const std::string& name, process::CommandRunner& runner,
                    const Deadline& deadline);
 
+/// Replaces a connection whose packets are no longer acknowledged. The kernel would keep it for
+/// three minutes whatever the mount options are, and retransmit too rarely to find the server's
+/// successor within its grace period.
+Status reconnect_if_stalled(const std::string& name, process::CommandRunner& runner,
+                            const Deadline& deadline);
+
 /// The direct writes of a killed process stay queued in the kernel. If its locks expire meanwhile,
 /// they would overwrite the data of the image's next owner. So this fails all pending requests to
 /// those datastores of DISK_PATHS (empty: to all) that do not respond, including other guests'.

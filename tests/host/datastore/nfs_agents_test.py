@@ -165,6 +165,23 @@ class Datastores(unittest.TestCase):
         self.assertTrue(self.writes(guest))
         self.assertFalse(can_write(f"{ONE}/a.qcow2"))
 
+    def test_a_host_does_not_wait_for_the_retransmissions_of_a_dead_connection(self):
+        def connections():
+            return sh("ss -Htn state established dst 192.0.2.111:2049 | awk '{print $3}'").stdout.split()
+
+        guest = self.guest(ONE)
+        before = connections()
+        agent("nfs-mount", "monitor", "one")
+        self.assertEqual(connections(), before)
+        self.assertEqual(len(before), 1)
+        sh("ip -n twinsite-one rule add sport 2049 blackhole")
+        try:
+            agent("nfs-mount", "monitor", "one")
+            self.assertEqual(connections(), [])
+        finally:
+            sh("ip -n twinsite-one rule delete sport 2049 blackhole")
+        self.assert_lock_is_kept(guest)
+
     def monitor_without_address(self, seconds):
         """As Pacemaker does, on a server that is short of memory."""
         for _ in range(seconds // 5):
