@@ -315,7 +315,7 @@ void Keeper::end(const std::string& token) const {
 }
 
 /// A monitor would take the paused guest for a failed one. libvirt resumes it when qemu has reached
-/// its disks again, and has found the migration's connections closed.
+/// its disks again, and has failed the migration.
 void Keeper::await_abort() {
     const Deadline patience = Deadline::after(context_.clock, abort_patience);
     const auto is_unfinished = [this] {

@@ -23,6 +23,7 @@ constexpr Milliseconds question_timeout{2000};
 constexpr Milliseconds resume_timeout{5000};
 constexpr Milliseconds peer_timeout{30000}; // libvirt's own keepalive gives up after as long
 constexpr Milliseconds aborted_peer_timeout{2000};
+constexpr Milliseconds last_pages_timeout{5000};
 constexpr Milliseconds prompt_abort{500};
 
 void fill(TypedParameters& parameters, const MigrationRequest& request) {
@@ -186,7 +187,12 @@ public:
         problem_ = limited ? "" : limited.error().message;
     }
 
-    [[nodiscard]] bool disconnect() { return connections_ && connections_->break_now(); }
+    /// Without the target's confirmation, qemu fails the migration and keeps the guest. Writes to
+    /// a parallel stream must still succeed: an error in its last packet crashes qemu 7.2.
+    [[nodiscard]] bool break_return_path() {
+        look(last_pages_timeout);
+        return connections_ && connections_->stop_receiving();
+    }
 
     /// What to add to a report of a migration that does not end; "" when the limit is set.
     [[nodiscard]] std::string problem() const {
@@ -336,10 +342,11 @@ Status migrate(LibvirtConnection& connection, const DomainIdentity& identity,
     bool aborted = false;
     bool unresponsive = supervisor.has_timed_out();
     do {
-        if (unresponsive && request.cannot_wait && request.cannot_wait() && peer.disconnect()) {
+        if (unresponsive && request.cannot_wait && request.cannot_wait() &&
+            peer.break_return_path()) {
             auto last = running.wait(clock, Deadline::after(clock, prompt_abort));
             return last ? *std::move(last)
-                        : fail(ErrorKind::timeout, "the migration's connections were closed");
+                        : fail(ErrorKind::timeout, "the migration's return path was broken");
         }
         aborted = aborted || (!supervisor.in_post_copy() && supervisor.abort());
         const auto ended = running.wait(clock, Deadline::after(clock, prompt_abort));

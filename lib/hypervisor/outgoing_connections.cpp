@@ -4,6 +4,7 @@
 #include <twinsite/base/text.hpp>
 
 #include <fmt/format.h>
+#include <linux/filter.h>
 #include <linux/tcp.h>
 #include <netinet/in.h>
 #include <sys/socket.h>
@@ -160,11 +161,22 @@ Result<unsigned> OutgoingConnections::break_when_silent(Milliseconds timeout) {
     return limited;
 }
 
-Status OutgoingConnections::break_now() {
+Status OutgoingConnections::stop_receiving() {
+    constexpr int send_buffer_bytes = 64 << 20;
+    sock_filter drop_packet{.code = BPF_RET | BPF_K, .jt = 0, .jf = 0, .k = 0};
+    const sock_fprog filter{.len = 1, .filter = &drop_packet};
     const auto now = TRY(connections());
     for (const Connection& connection : now) {
-        if (!old_peers_.contains(connection.peer) &&
-            ::shutdown(connection.socket.get(), SHUT_RDWR) != 0 && errno != ENOTCONN) {
+        if (old_peers_.contains(connection.peer)) {
+            continue;
+        }
+        const int socket = connection.socket.get();
+        ::setsockopt(socket, SOL_SOCKET, SO_SNDBUFFORCE, &send_buffer_bytes,
+                     sizeof send_buffer_bytes);
+        if (::setsockopt(socket, SOL_SOCKET, SO_ATTACH_FILTER, &filter, sizeof filter) != 0) {
+            return fail(error_from_errno(errno, "SO_ATTACH_FILTER"));
+        }
+        if (::shutdown(socket, SHUT_RD) != 0 && errno != ENOTCONN) {
             return fail(error_from_errno(errno, "shutdown"));
         }
     }

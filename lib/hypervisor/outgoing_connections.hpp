@@ -40,8 +40,9 @@ public:
     /// the caller is gone. Returns how many connections there are.
     /// Errors: not_found when the process has ended.
     Result<unsigned> break_when_silent(Milliseconds timeout);
-    /// Breaks each connection to a new peer at once. Errors as break_when_silent().
-    Status break_now();
+    /// The process reads the end of each connection to a new peer. It can write on into a larger
+    /// buffer until the timeout of break_when_silent(), even if the peer closes. Errors as there.
+    Status stop_receiving();
 
 private:
     struct Connection {

@@ -55,8 +55,8 @@ struct MigrationRequest {
     unsigned max_downtime_ms = 0;
     /// The memory goes over a parallel stream (qemu's multifd) even if there is only one.
     bool separate_stream = false;
-    /// Asked while an abort is unconfirmed. True breaks the connections to the target, so that the
-    /// migration fails once qemu continues, and returns without waiting for that.
+    /// Asked while an abort is unconfirmed. True breaks the return path from the target, so that
+    /// the migration fails once qemu continues, and returns without waiting for that.
     std::function<bool()> cannot_wait{};
 
     [[nodiscard]] bool parallel() const { return connections > 1 || separate_stream; }

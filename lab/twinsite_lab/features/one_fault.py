@@ -192,14 +192,18 @@ def switchover(lab: Lab) -> None:
     moves = "".join(f'<rsc_location id="cli-prefer-vm_{name}" rsc="vm_{name}" node="{target.name}" score="INFINITY"/>'
                     for name in migrating)
 
+    def paused() -> list[str]:
+        return sorted(lab.output("virsh list --name --state-paused", source).split())
+
     def action() -> None:
         with slowly(lab, 100):
             lab.output(f"cibadmin --modify --scope constraints --xml-text '<constraints>{moves}</constraints>'")
             for name in migrating:
                 await_finding(lab, "vm-migrating", f"vm_{name}", "MiB")
-            lab.output("ip rule add sport 3260 blackhole && ip rule add sport 2049 blackhole", node)
+            # The datastore's server has its own network namespace.
+            lab.output("ip rule add sport 3260 blackhole && ip -all netns exec ip rule add sport 2049 blackhole", node)
             slow.limit_migrations(source, 0)
-            wait_for("the last pages", lambda: not lab.output("virsh --quiet list --state-running", source), 30, interval=0.5)
+            wait_for("the last pages", lambda: paused() == migrating, 30, interval=0.5)
             lab.power_off(node)
         await_writes(lab)
         for name in migrating:

@@ -68,15 +68,21 @@ TEST(OutgoingConnections, only_what_was_opened_to_a_new_peer_gets_the_limit) {
     EXPECT_EQ(limit_of(accepted), 0U);
 }
 
-TEST(OutgoingConnections, only_what_was_opened_to_a_new_peer_is_broken) {
+TEST(OutgoingConnections, writes_succeed_although_the_ignored_peer_has_closed) {
     Listener storage;
     Listener target;
     const FileDescriptor to_storage = storage.connect();
     auto connections = OutgoingConnections::from_now_on(::getpid()).value();
     const FileDescriptor to_target = target.connect();
-    ASSERT_TRUE(connections.break_now());
-    EXPECT_EQ(::send(to_target.get(), "x", 1, MSG_NOSIGNAL), -1);
-    EXPECT_EQ(::send(to_storage.get(), "x", 1, MSG_NOSIGNAL), 1);
+    ASSERT_TRUE(connections.stop_receiving());
+    for (const Listener* peer : {&target, &storage}) {
+        EXPECT_EQ(::send(peer->accept().get(), "y", 1, MSG_NOSIGNAL), 1);
+    }
+    char byte = 0;
+    EXPECT_EQ(::recv(to_storage.get(), &byte, 1, 0), 1);
+    EXPECT_EQ(::recv(to_target.get(), &byte, 1, MSG_DONTWAIT), 0);
+    EXPECT_EQ(::send(to_target.get(), "x", 1, MSG_NOSIGNAL), 1);
+    EXPECT_EQ(::send(to_target.get(), "x", 1, MSG_NOSIGNAL), 1);
 }
 
 TEST(OutgoingConnections, count_as_a_working_disk_only_after_the_login) {
