@@ -5,7 +5,7 @@ twinsite_library(
   SOURCES around_start.cpp checks.cpp cluster_view.cpp context.cpp evidence.cpp grace_periods.cpp lost_storage_host.cpp
           grants.cpp handover.cpp host_disks.cpp identification.cpp judge.cpp keeper.cpp migrate.cpp migration_attempts.cpp
           migration_file.cpp newest_data.cpp own_attributes.cpp planned_migration.cpp precedence.cpp
-          resource_identity.cpp restart_policy.cpp saving.cpp settings.cpp start.cpp stop.cpp
+          resource_identity.cpp restart_policy.cpp saving.cpp settings.cpp source_stop.cpp start.cpp stop.cpp
           stop_ladder.cpp storage/datastore.cpp storage/multipath.cpp storage_watch.cpp vm_agent.cpp
   LINK twinsite_vm_description twinsite_datastore twinsite_grant twinsite_hypervisor twinsite_log twinsite_multipath
        twinsite_process twinsite_scheduler twinsite_xml)

@@ -68,6 +68,7 @@ std::vector<RecordedCall> recorded_calls(const site::Xml& cib) {
                 calls.push_back({.node = std::string(state.get("uname")),
                                  .resource = std::string(resource.get("id")),
                                  .operation = std::string(call.get("operation")),
+                                 .id = parse_integer(call.get("call-id"), 0, INT32_MAX).value_or(0),
                                  .recurring = call.get("interval") != "0",
                                  .pending = pending,
                                  .succeeded = !pending && call.get("rc-code") == "0"});

@@ -13,6 +13,7 @@ struct RecordedCall {
     std::string node;
     std::string resource;
     std::string operation;
+    std::int64_t id = 0; ///< the order on its node; 0 while it is pending
     bool recurring = false;
     bool pending = false;
     bool succeeded = false;

@@ -2,6 +2,7 @@
 
 #include "agents/vm/handover.hpp"
 #include "agents/vm/host_disks.hpp"
+#include "agents/vm/source_stop.hpp"
 #include "agents/vm/storage_watch.hpp"
 
 #include <twinsite/base/readiness.hpp>
@@ -512,6 +513,10 @@ Status start_keeper(const Context& context, const std::string& task) {
 }
 
 void keep_guest(const Context& context, const std::string& task) {
+    if (task.starts_with(await_stop_task)) {
+        await_source_stop(context, task.substr(await_stop_task.size()));
+        return;
+    }
     Keeper keeper(context);
     if (task == hold_task || task == await_abort_task) {
         keeper.hold(task == await_abort_task);

@@ -40,7 +40,8 @@ Status write_hold(const Context& context, const site::Xml& cib,
                   const std::vector<site::Lease>& outdated);
 
 /// Replaces the resource's keeper. TASK is one of the above after a failure; after a success, it is
-/// the transition_inputs() with which Pacemaker would continue the migration.
+/// the transition_inputs() with which Pacemaker would continue the migration, or the
+/// await_stop_task.
 Status start_keeper(const Context& context, const std::string& task);
 [[nodiscard]] bool has_keeper(const Context& context);
 /// Whether there was one.
@@ -49,7 +50,7 @@ bool end_keeper(const Context& context);
 /// The file that the keeper locks.
 [[nodiscard]] std::filesystem::path keeper_file(const std::filesystem::path& note_folder,
                                                 std::string_view resource);
-/// The keeper's work. CONTEXT is that of the migrate_to, with a deadline of its own.
+/// The keeper's work. CONTEXT is that of the migration, with a deadline of its own.
 void keep_guest(const Context& context, const std::string& task);
 
 } // namespace twinsite::vm

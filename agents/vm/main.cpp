@@ -103,7 +103,7 @@ ocf::Outcome perform_arbitrated(const ocf::Request& request) {
     return vm::with_arbitration(request, [&] { return perform(request); });
 }
 
-/// Started by migrate_to, whose environment it has. Returns when the keeper is running.
+/// Started by a migration, whose environment it has. Returns when the keeper is running.
 Status become_keeper(const std::string& task) {
     SystemClock clock;
     auto request =

@@ -5,6 +5,7 @@
 #include "agents/vm/identification.hpp"
 #include "agents/vm/planned_migration.hpp"
 #include "agents/vm/saving.hpp"
+#include "agents/vm/source_stop.hpp"
 #include "agents/vm/storage_watch.hpp"
 #include "agents/vm/vm_agent.hpp"
 
@@ -466,11 +467,8 @@ ocf::Outcome VmAgent::migrate_from() {
     }
     Precedence cluster(context_);
     ocf::Outcome outcome = confirm_arrival(context_);
-    const std::string source(context_.request.meta("migrate_source"));
-    // Until the resource is stopped there, Pacemaker would restart the guest to move it.
-    if (outcome.code == ocf::ExitCode::success && cluster.may_move_again() &&
-        std::ranges::count(member_nodes(cluster.cib()), source) > 0) {
-        settle_source_by_probe(context_, source);
+    if (outcome.code == ocf::ExitCode::success) {
+        secure_source_stop(context_, cluster);
     }
     return outcome;
 }

@@ -371,8 +371,18 @@ EventResult abandoned_for_the_source(Stage& stage) {
     return script.done();
 }
 
-/// The VM's monitor script makes the change, so that it comes during migrate_from.
-EventResult abandoned_before_the_stop(Stage& stage) {
+/// The agent has ended, but the controller on the target is stopped and has not reported that. The
+/// delay stands in for other actions that the next transition has to wait for.
+void ban_target_before_the_result(Script& script, const Journey& journey) {
+    const char* has_ended = "test -e /tmp/once && ! pgrep -f '[v]m migrate_from'";
+    script.await(seconds(90), "migrate_from has ended",
+                 [&] { return script.lab().on(journey.target, has_ended) ? "" : "not yet"; });
+    script.run(journey.target, "crm_attribute -n transition-delay -v 10s && " +
+                                   ban_target(journey) + "; pkill -CONT -x pacemaker-contr");
+}
+
+/// The VM's monitor script runs during migrate_from. It makes the change, unless that comes LATE.
+EventResult abandoned_before_the_stop(Stage& stage, bool late) {
     Script script(stage);
     await_home(script, seconds(120));
     const std::string source = node_of_first_site(stage.plan(), false);
@@ -381,12 +391,12 @@ EventResult abandoned_before_the_stop(Stage& stage) {
         return script.done();
     }
     Journey journey{guests.front(), source, node_of_first_site(stage.plan(), true)};
+    const std::string once = fmt::format(
+        "! mkdir /tmp/once || ({})", late ? "pkill -STOP -x pacemaker-contr" : ban_target(journey));
     for (const std::string& node : stage.plan().node_names) {
-        script.run(node,
-                   fmt::format("printf '#!/bin/sh\\n{}\\n' >/tmp/arrived && chmod +x /tmp/arrived",
-                               node == journey.target
-                                   ? "! mkdir /tmp/banned || (" + ban_target(journey) + ")"
-                                   : "true"));
+        script.run(node, fmt::format("rm -rf /tmp/once && printf '#!/bin/sh\\n{}\\n' >/tmp/arrived "
+                                     "&& chmod +x /tmp/arrived",
+                                     node == journey.target ? once : "true"));
     }
     const std::string resource = "crm_resource -r vm_" + journey.guest;
     script.run(source, resource + " -p monitor_scripts -v /tmp/arrived");
@@ -394,10 +404,14 @@ EventResult abandoned_before_the_stop(Stage& stage) {
     await_one_that_counts(script, journey, "one guest, and it counts");
     journey.restarts = script.so_far(journey.guest).restarts;
     script.run(source, resource + " --move -N " + journey.target);
+    if (late) {
+        ban_target_before_the_result(script, journey);
+    }
     for (const std::string& node : {journey.target, source}) {
         script.await(seconds(120), "it runs on " + node,
                      [&] { return stage.heard_on(journey.guest) == node ? "" : "not yet"; });
     }
+    script.run(source, "crm_attribute -n transition-delay -v 300ms");
     must_stay(script, journey);
     script.run(source, resource + " -d monitor_scripts");
     await_settled(script, source);
@@ -493,7 +507,12 @@ TEST(VmMigrationAbandoned, and_the_guest_is_wanted_back) {
 
 TEST(VmMigrationAbandoned, before_the_stop_on_the_source) {
     play({"vm-dangling", "the destination is banned during migrate_from",
-          abandoned_before_the_stop});
+          [](Stage& stage) { return abandoned_before_the_stop(stage, false); }});
+}
+
+TEST(VmMigrationAbandoned, between_migrate_from_and_its_result) {
+    play({"vm-dangling-late", "the destination is banned just after migrate_from",
+          [](Stage& stage) { return abandoned_before_the_stop(stage, true); }});
 }
 
 TEST(VmMigrationAbandoned, and_the_guest_is_to_stop) {
