@@ -62,7 +62,7 @@ int finish(const Outcome& outcome, const Environment& environment) {
 
 /// Never at the cost of bad news.
 void call_the_roll(const Request& request, const Outcome& outcome, const Clock& clock) {
-    constexpr Milliseconds timeout{3000};
+    constexpr Milliseconds longest{10000};
     if (request.action != "monitor" || request.probe || request.unrecorded ||
         !request.is_from_pacemaker()) {
         return;
@@ -76,15 +76,19 @@ void call_the_roll(const Request& request, const Outcome& outcome, const Clock& 
     }
     const auto has_time = [&] {
         return is_running(outcome.code) &&
-               request.deadline.left(clock) > std::max(timeout, request.timeout / 2);
+               request.deadline.left(clock) > std::max(look_timeout, request.timeout / 2);
+    };
+    const auto limit = [&] {
+        return Deadline::after(clock,
+                               std::clamp(request.deadline.left(clock) / 2, look_timeout, longest));
     };
     // What fails is due again soon.
     if (has_time()) {
-        static_cast<void>(call.take(Deadline::after(clock, timeout)));
+        static_cast<void>(call.take(limit()));
     }
     if (has_time()) {
         const CibComparison comparison{call.node, call.folder, runner, clock};
-        static_cast<void>(comparison.make(Deadline::after(clock, timeout)));
+        static_cast<void>(comparison.make(limit()));
     }
 }
 

@@ -207,7 +207,7 @@ Status RollCall::take(const Deadline& deadline) const {
     // After a look that fails, every absence is counted anew.
     Times times{{last_call, now}};
     const Status noted = write_times(note, times);
-    const auto absent = TRY(find_absent(*this, deadline));
+    const auto absent = TRY(find_absent(*this, deadline.within(clock, look_timeout)));
     TRY(noted);
     for (const std::string& other : absent) {
         const std::int64_t since = before.contains(other) ? before.at(other) : now;
@@ -239,13 +239,18 @@ Status CibComparison::make(const Deadline& deadline) const {
         return {};
     }
     TRY(replace_file(note, std::to_string(now), 0600));
-    const auto lead = TRY(find_lead(*this, deadline));
+    const auto lead = TRY(find_lead(*this, deadline.within(clock, look_timeout)));
     if (!lead) {
         return {};
     }
-    return !before.empty() && before.back() == ahead
-               ? level(*this, *lead, deadline)
-               : replace_file(note, fmt::format("{} {}", now, ahead), 0600);
+    if (!before.empty() && before.back() == ahead) {
+        const Status repaired = level(*this, *lead, deadline);
+        if (repaired) {
+            return {};
+        }
+        log::warning("cannot raise the epoch: {}", repaired.error().message);
+    }
+    return replace_file(note, fmt::format("{} {}", now, ahead), 0600);
 }
 
 } // namespace twinsite::ocf

@@ -8,6 +8,10 @@
 
 namespace twinsite::ocf {
 
+/// A look can hang when the DC has failed, and then delays the monitor. Only a repair may use the
+/// rest of the caller's deadline.
+inline constexpr Milliseconds look_timeout{3000};
+
 // Finds a node that has rebooted while Pacemaker still believes what it ran before. Nothing is
 // monitored there, so nothing ever fails (docs/dev/decisions/0088).
 

@@ -20,8 +20,12 @@ std::string cib(int admin_epoch, int epoch, int updates) {
 class CibComparisons : public ::testing::Test, public process::CommandRunner {
 public:
     Result<process::Output> run(const process::Command& command,
-                                const Deadline& /*deadline*/) override {
+                                const Deadline& deadline) override {
         ++commands;
+        clock.pause(std::min(command_time, deadline.left(clock)));
+        if (deadline.passed(clock) || (command.argv[1] == "--modify" && refusals-- > 0)) {
+            return fail(ErrorKind::timeout, "no answer");
+        }
         const auto& words = command.argv;
         if (words[0] == "crmadmin") {
             return process::Output{0, dc + "\n", ""};
@@ -43,8 +47,8 @@ protected:
     void pass(int seconds) {
         for (int i = 0; i < seconds; i += 10) {
             clock.pause(Milliseconds(10000));
-            static_cast<void>(
-                CibComparison{"a", scratch.path(), *this, clock}.make(Deadline(clock.now())));
+            static_cast<void>(CibComparison{"a", scratch.path(), *this, clock}.make(
+                Deadline::after(clock, Milliseconds(10000))));
         }
     }
 
@@ -55,6 +59,8 @@ protected:
     std::string own;
     std::string of_dc = cib(1, 60, 200);
     std::vector<std::string> written;
+    Milliseconds command_time{900};
+    int refusals = 0;
     int commands = 0;
 };
 
@@ -80,6 +86,20 @@ TEST_F(CibComparisons, a_copy_that_stays_ahead_is_levelled_once) {
         pass(300);
         EXPECT_THAT(written, ElementsAre(level));
     }
+}
+
+TEST_F(CibComparisons, a_repair_that_fails_is_repeated_after_the_next_look) {
+    own = cib(1, 63, 0);
+    refusals = 1;
+    pass(130);
+    EXPECT_EQ(written.size(), 1U);
+}
+
+TEST_F(CibComparisons, a_look_that_hangs_does_not_take_the_time_of_a_repair) {
+    command_time = std::chrono::hours(1);
+    const TimePoint began = clock.now();
+    pass(10);
+    EXPECT_EQ(clock.now() - began, Milliseconds(10000) + look_timeout);
 }
 
 TEST_F(CibComparisons, one_that_pacemaker_can_replace_or_that_is_unreadable_is_left_alone) {
