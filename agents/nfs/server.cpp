@@ -207,6 +207,14 @@ process::LockedBackground address_watcher(const std::string& name, const Host& h
     return {runtime_directory(name) / "address-watcher", host.clock};
 }
 
+/// A delegation that a host does not return blocks the file for a whole lease. The kernel grants
+/// each as a file lease, and has no switch for one server or export.
+void disable_delegations() {
+    if (const Status done = write_attribute("/proc/sys/fs/leases-enable", "0\n"); !done) {
+        log::warning("an unreachable host may block other hosts' images: {}", done.error().message);
+    }
+}
+
 /// Writes from this process, so that no write is left once it has been killed.
 Status restart_threads_at_address(const Server& server, Clock& clock) {
     const fs::path threads = runtime_directory(server.name) / "nfsd/threads";
@@ -225,6 +233,7 @@ Status restart_threads_at_address(const Server& server, Clock& clock) {
 /// can connect. Any number of other actions may come between the server's and the address's.
 Status serve_once_reachable(const Server& server, const Host& host) {
     TRY(lease_watcher(server.name, host).end(host.deadline, Milliseconds(0)));
+    disable_delegations();
     return address_watcher(server.name, host).begin([&] {
         const Status serving = in_server_namespaces(
             server, [&] { return restart_threads_at_address(server, host.clock); });

@@ -18,7 +18,8 @@ ocf::Description server_description() {
         "Runs an instance of the kernel's NFS server in the network namespace twinsite-DATASTORE, "
         "so that several datastores can fail over independently. Group it with a following "
         "ocf:twinsite:vip resource with that network_namespace and nic=nfs0. The server "
-        "answers, and its grace period runs, only while that address is present.",
+        "answers, and its grace period runs, only while that address is present. To disable "
+        "delegations, the agent sets fs.leases-enable to 0 on the host.",
         {nfs::datastore_parameter(),
          nfs::ip_parameter(),
          {.name = "directory",

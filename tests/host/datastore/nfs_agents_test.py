@@ -6,6 +6,7 @@ import subprocess
 import time
 import unittest
 from pathlib import Path
+from unittest import mock
 
 STORES = {"one": ("/dev/drbd0", "192.0.2.111"), "two": ("/dev/ubdb", "192.0.2.112")}
 OTHER = "nsenter --net=/run/netns/other --uts=/run/other-uts"
@@ -106,6 +107,7 @@ def setUpModule():
 
 class Datastores(unittest.TestCase):
     def setUp(self):
+        REPORT.unlink(missing_ok=True)
         self.reconnect_other()
         self.create("one")
         sh(f"qemu-img create -f qcow2 {ONE}/a.qcow2 1M")
@@ -135,17 +137,23 @@ class Datastores(unittest.TestCase):
         guest.stdin.write("write -P 1 0 4k\n")
         return "wrote" in guest.stdout.readline() and "ops" in guest.stdout.readline()
 
-    def isolated_guest(self, after_move=False):
+    def mount_on_other(self):
         sh(f"{OTHER} mount --mkdir -t nfs4 -o vers=4.2,timeo=10 192.0.2.111:/ /mnt/other")
         self.addCleanup(sh, "umount -cil /mnt/other", check=False)
+
+    def isolate_other(self):
+        sh("ip -n other neighbor replace 192.0.2.111 dev storage lladdr 02:00:00:00:00:01")
+        self.addCleanup(self.reconnect_other)
+
+    def isolated_guest(self, after_move=False):
+        self.mount_on_other()
         guest = self.guest("/mnt/other")
         if after_move:
             withdraw("one")
             serve("one")
             self.assertTrue(self.writes(guest))
         self.assertFalse(can_write(f"{ONE}/a.qcow2"))
-        sh("ip -n other neighbor replace 192.0.2.111 dev storage lladdr 02:00:00:00:00:01")
-        self.addCleanup(self.reconnect_other)
+        self.isolate_other()
         return guest
 
     def test_a_guest_keeps_its_lock_through_a_move_even_if_the_datastore_is_full(self):
@@ -181,6 +189,14 @@ class Datastores(unittest.TestCase):
         finally:
             sh("ip -n twinsite-one rule delete sport 2049 blackhole")
         self.assert_lock_is_kept(guest)
+
+    def test_an_isolated_host_that_has_read_an_image_does_not_delay_its_writer(self):
+        sh("cp /mnt/one/images/a.qcow2 /mnt/one/images/b.qcow2")
+        self.mount_on_other()
+        self.guest("/mnt/other")
+        sh("qemu-img info /mnt/other/b.qcow2")
+        self.isolate_other()
+        sh(f"timeout -s KILL 20 qemu-io -n -c 'write 0 4k' {ONE}/b.qcow2")
 
     def monitor_without_address(self, seconds):
         """As Pacemaker does, on a server that is short of memory."""
@@ -223,7 +239,9 @@ class Datastores(unittest.TestCase):
     def test_a_server_that_no_longer_waits_for_its_address_has_failed(self):
         withdraw("one")
         agent("nfs-server", "start", "one")
-        os.kill(int(Path("/run/twinsite-nfs/one/address-watcher").read_text()), 9)
+        watcher = Path("/run/twinsite-nfs/one/address-watcher")
+        self.assertTrue(eventually(watcher.read_text, 10))
+        os.kill(int(watcher.read_text()), 9)
         time.sleep(1)
         self.assertIn("no threads", agent("nfs-server", "monitor", "one", status=1))
         withdraw("one")
@@ -265,15 +283,20 @@ class Datastores(unittest.TestCase):
         cib.write_text(CIB.replace('"false" expected="member"', '"false" expected="down"'))
         self.assertTrue(eventually(lambda: can_write(f"{ONE}/a.qcow2"), 5))
 
-    def kill_isolated_guest(self):
-        """As the VM agent does."""
+    def kill_isolated_guest(self, disconnected=False):
+        """As the VM agent does. Unless the host is DISCONNECTED, its socket can still deliver cancelled requests."""
         guest = self.isolated_guest()
+        if disconnected:
+            sh("ip netns exec other sh -c 'echo 192.0.2.111 | tee /sys/kernel/sunrpc/xprt-switches/*/xprt-*/dstaddr'")
         guest.stdin.write("write -P 1 0 4k\n")
         time.sleep(1)
         guest.kill()
         self.addCleanup(os.close, os.open("/mnt/other", os.O_PATH))
         force = "! umount --force --no-canonicalize --internal-only /mnt/other"
         self.assertTrue(eventually(lambda: sh(force) and guest.poll() is not None, 5))
+        for _ in range(5):  # its unlock and close come later
+            time.sleep(0.1)
+            sh(force)
         REPORT.write_text("other")
 
     def test_a_forced_unmount_cancels_the_writes_of_a_killed_guest(self):
@@ -286,13 +309,16 @@ class Datastores(unittest.TestCase):
     def test_a_host_that_returns_at_once_keeps_no_lock_of_a_killed_guest(self):
         sh(f"mkdir {ONE}/second && qemu-img create -f qcow2 {ONE}/second/a.qcow2 1M")
         bystander = self.guest(f"{ONE}/second")
-        self.kill_isolated_guest()
+        self.kill_isolated_guest(disconnected=True)
         self.reconnect_other()
         sh("stat -f /mnt/other")
-        agent("nfs-server", "monitor", "one", CRM_meta_on_node="solo")
+        self.assertFalse(can_write(f"{ONE}/a.qcow2"))
+        with mock.patch.dict(os.environ, PCMK_service="pacemaker-execd"):
+            self.assertIn("restarting the server", agent("nfs-server", "monitor", "one", CRM_meta_on_node="solo"))
         sh("stat -f /mnt/other")
         self.assertTrue(eventually(lambda: can_write(f"{ONE}/a.qcow2"), 15))
-        self.assertTrue(self.writes(bystander) and not REPORT.exists())
+        self.assertTrue(self.writes(bystander))
+        self.assertFalse(REPORT.exists())
         self.assertFalse(can_write(f"{ONE}/second/a.qcow2"))
 
     def test_a_busy_server_stops_while_its_mirror_is_suspended_manually(self):
