@@ -17,6 +17,7 @@ namespace twinsite::vm {
 namespace {
 
 constexpr Milliseconds pacemaker_tool_timeout{20000};
+constexpr Milliseconds cib_patience{120000};
 
 std::span<const site::Xml> below(const site::Xml& parent,
                                  std::initializer_list<std::string_view> path) {
@@ -155,11 +156,17 @@ Result<bool> CibFollower::refresh() {
         auto argv = cibadmin::query("/cib");
         argv.emplace_back("--no-children");
         if (version_of(TRY(query_cib(context_, std::move(argv)))) == version_of(cib_)) {
+            read_at_ = context_.clock.now();
             return false;
         }
     }
     cib_ = TRY(query_cib(context_, {"cibadmin", "--query"}));
+    read_at_ = context_.clock.now();
     return true;
+}
+
+bool CibFollower::is_lost() const {
+    return context_.clock.now() - read_at_ >= cib_patience;
 }
 
 Status run_pacemaker_tool(const Context& context, std::vector<std::string> argv,

@@ -48,11 +48,14 @@ public:
 
     /// Whether it has changed. After an error, cib() is the last one that was read.
     Result<bool> refresh();
+    /// It has been unreadable for so long that Pacemaker is taken to have stopped on this node.
+    [[nodiscard]] bool is_lost() const;
     [[nodiscard]] const site::Xml& cib() const { return cib_; }
 
 private:
     const Context& context_;
     site::Xml cib_;
+    TimePoint read_at_ = context_.clock.now();
 };
 
 /// One of Pacemaker's tools, with a timeout of its own.

@@ -37,8 +37,6 @@ constexpr Milliseconds keeper_target_timeout{3000};
 constexpr Milliseconds quiet_time{2000};
 /// Work that Pacemaker has not begun by then, such as fencing, may never succeed.
 constexpr Milliseconds work_patience{60000};
-/// After that, Pacemaker is taken to have stopped on this node.
-constexpr Milliseconds cib_patience{120000};
 /// For a LUN's failover, with slow fencing. It must be shorter than hold_renewal.
 constexpr Milliseconds abort_patience{600000};
 /// Several of libiscsi's attempts. A qemu that has not continued by then no longer tries.
@@ -125,19 +123,15 @@ private:
     Circumstances now_;
     site::MigrationHold hold_;
     std::optional<bool> has_work_; ///< what the scheduler says of this CIB
-    TimePoint read_at_ = context_.clock.now();
-    TimePoint busy_at_ = read_at_;
-    TimePoint written_at_ = read_at_;
-    TimePoint retry_at_ = read_at_;
-    TimePoint monitor_at_ = read_at_;
+    TimePoint busy_at_ = context_.clock.now();
+    TimePoint written_at_ = busy_at_;
+    TimePoint retry_at_ = busy_at_;
+    TimePoint monitor_at_ = busy_at_;
 };
 
 /// False when there is no point in going on.
 bool Keeper::look() {
     const auto changed = follower_.refresh();
-    if (changed) {
-        read_at_ = context_.clock.now();
-    }
     if (changed.value_or(false)) {
         calls_ = recorded_calls(cib());
         now_ = circumstances();
@@ -146,8 +140,7 @@ bool Keeper::look() {
     if (!changed || has_pending_action()) {
         busy_at_ = context_.clock.now();
     }
-    return context_.clock.now() - read_at_ < cib_patience &&
-           !context_.request.deadline.passed(context_.clock);
+    return !follower_.is_lost() && !context_.request.deadline.passed(context_.clock);
 }
 
 bool Keeper::pause(Milliseconds interval) {

@@ -53,8 +53,13 @@ void await_source_stop(const Context& context, std::string_view inputs) {
     CibFollower follower(context);
     Deadline patience = Deadline::after(context.clock, stop_patience);
     poll_until(context.clock, context.request.deadline, stop_glance, [&] {
-        if (!follower.refresh()) {
-            return patience.passed(context.clock);
+        if (const auto read = follower.refresh(); !read) {
+            const bool lost = follower.is_lost();
+            if (lost) {
+                log::warning("cannot tell whether the resource has stopped on {}: {}", source,
+                             read.error().message);
+            }
+            return lost;
         }
         auto calls = recorded_calls(follower.cib());
         std::erase_if(calls, [&](const RecordedCall& call) { return call.node != source; });

@@ -112,6 +112,23 @@ TEST_F(Arrived, a_stop_that_waits_for_other_migrations_is_watched_until_an_abort
     EXPECT_GE(took, 10min);
 }
 
+TEST_F(Arrived, the_watch_outlasts_a_cib_that_does_not_answer_for_a_while) {
+    EXPECT_TRUE(probes_the_source_later(1s, [this] {
+        cib_answers = false;
+        host.later(30s, [this] {
+            cib_answers = true;
+            replan(migration);
+        });
+    }));
+    EXPECT_LT(took, 35s);
+}
+
+TEST_F(Arrived, the_watch_ends_when_pacemaker_has_stopped) {
+    EXPECT_FALSE(probes_the_source_later(1s, [this] { cib_answers = false; }));
+    EXPECT_GE(took, 2min);
+    EXPECT_LT(took, 3min);
+}
+
 TEST_F(Arrived, a_stop_that_has_begun_is_left_alone) {
     EXPECT_FALSE(probes_the_source_later(1s, [this] {
         add_source_call("vm_rot", "stop", -1);

@@ -94,6 +94,7 @@ protected:
     std::string replanned;
     std::vector<std::string> commands;
     std::map<std::string, std::string> handover;
+    bool cib_answers = true;
     int monitor_code = 0;
     int updates = 0;
 
@@ -152,7 +153,7 @@ private:
 
     process::Output answer(const std::vector<std::string>& words) {
         if (words[0] == "cibadmin") {
-            return cibadmin(words);
+            return cib_answers ? cibadmin(words) : process::Output{102, "", "not connected"};
         }
         if (words[0] == "attrd_updater") {
             return attrd(words);
