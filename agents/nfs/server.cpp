@@ -252,6 +252,7 @@ Status suspend_without_address(const Server& server, const Host& host) {
     if (!reachable) {
         return serve_once_reachable(server, host);
     }
+    disable_delegations(); // an earlier release may have started the server
     if (const auto watcher = lease_watcher(server.name, host); watcher.outdated()) {
         TRY(watcher.end(host.deadline, Milliseconds(0)));
     }

@@ -198,6 +198,12 @@ class Datastores(unittest.TestCase):
         self.isolate_other()
         sh(f"timeout -s KILL 20 qemu-io -n -c 'write 0 4k' {ONE}/b.qcow2")
 
+    def test_the_monitor_disables_the_delegations_of_a_running_server(self):
+        switch = Path("/proc/sys/fs/leases-enable")
+        switch.write_text("1")
+        agent("nfs-server", "monitor", "one")
+        self.assertEqual(switch.read_text(), "0\n")
+
     def monitor_without_address(self, seconds):
         """As Pacemaker does, on a server that is short of memory."""
         for _ in range(seconds // 5):
