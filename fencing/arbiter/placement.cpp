@@ -1,5 +1,6 @@
 #include "placement.hpp"
 
+#include <twinsite/arbiter/constraint.hpp>
 #include <twinsite/site/ids.hpp>
 #include <twinsite/xml/document.hpp>
 
@@ -11,8 +12,7 @@ namespace twinsite::fencing {
 
 namespace {
 
-/// In front of the resource's id, as the constraint's.
-constexpr std::string_view held = "apart-";
+constexpr std::string_view held = arbiter::held_vm_prefix;
 
 void for_each_resource(xml::Element within, const auto& use) {
     for (const xml::Element& element : within.children()) {

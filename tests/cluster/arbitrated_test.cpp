@@ -47,8 +47,15 @@ EventResult cut_in_the_middle_of_a_move(Stage& stage) {
     script.tell("in the cut: " + script.run(observer, "cibadmin --query --scope=constraints | "
                                                       "grep 'id=.apart-' || echo nobody waits"));
     script.must(script.lab().join(), "join");
-    script.run(observer, fmt::format("twinsite undrain site {} --yes --wait 300 || true", from),
-               seconds(360));
+    script.await(seconds(120), "the sites have rejoined", [&]() -> std::string {
+        const auto said =
+            script.lab().on(observer, "twinsite --output json status | "
+                                      "jq -en 'input.arbiter | .answers and .beyond_cut == []'");
+        return said ? "" : said.error().message;
+    });
+    // The keepers of the interrupted migrations are changing the CIB meanwhile.
+    script.run(observer, fmt::format("twinsite undrain site {} --yes --wait 300", from),
+               seconds(420));
     script.run(observer, fmt::format("crm_resource --resource vm_{} --delete-parameter "
                                      "migration_speed",
                                      guest));

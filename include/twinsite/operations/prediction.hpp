@@ -39,7 +39,7 @@ struct ChangeOptions {
 ChangeOptions change_options(const Environment& env);
 
 /// Reports PREDICTION and returns the steps that make the change and wait for it. The change fails
-/// if the CIB's configuration is no longer that of the prediction.
+/// if an admin has changed the CIB's configuration since the prediction.
 Plan plan_change(Environment& env, Prediction prediction, const ChangeOptions& options);
 
 /// Checks TOPOLOGY, then predict() and plan_change().

@@ -1,9 +1,10 @@
 // Changing the CIB: the steps that apply, drain, move and all topology edits share.
+#include "lib/operations/cluster/automatic_entries.hpp"
 #include "lib/operations/cluster/partial_change.hpp"
+#include "lib/operations/cluster/reviewed_change.hpp"
 #include "lib/operations/vms/interrupted_guests.hpp"
 #include "lib/operations/vms/migration_states.hpp"
 
-#include <twinsite/arbiter/client.hpp>
 #include <twinsite/base/error_code.hpp>
 #include <twinsite/base/text.hpp>
 #include <twinsite/operations/cluster_requests.hpp>
@@ -38,32 +39,10 @@ Error would_interrupt(std::size_t count) {
 
 /// VMs have migrated since PREDICTION was made, so the change may interrupt others now.
 Status check_still_harmless(Environment& env, const Prediction& prediction, site::Xml now) {
-    site::Xml after = now;
-    if (const site::Xml* wanted = prediction.after.child("configuration")) {
-        after.ensure("configuration") = *wanted;
-    }
+    site::Xml after = with_automatic_changes(prediction.before, prediction.after, now);
     const auto again = TRY(predict_change(env, std::move(now), std::move(after)));
     return again.interruptions.empty() ? Status{}
                                        : fail(would_interrupt(again.interruptions.size()));
-}
-
-/// Under "arbitrated", both sides of a network partition have quorum and their own CIB.
-Status check_not_partitioned(Environment& env, const site::Xml& cib) {
-    if (!env.cluster.acts() || !arbiter::is_in_charge()) {
-        return {};
-    }
-    const site::Arbiter arbiter = env.cluster.arbiter();
-    const auto why = site::change_may_be_lost(
-        arbiter, arbiter.answers ? site::ClusterState{} : TRY(env.cluster.state_in(cib)));
-    return why ? Status(fail(ErrorKind::conflict, *why)) : Status{};
-}
-
-Status replace_configuration(Environment& env, const site::Xml& before, const site::Xml& after) {
-    Status done = env.cluster.change(before, after);
-    if (done || done.error().kind == ErrorKind::timeout) {
-        env.step_had_no_effect = false;
-    }
-    return done;
 }
 
 std::string removed_resources(const site::Removal& removal) {
@@ -100,14 +79,14 @@ Result<site::Xml> wait_until_stopped(Environment& env, const site::Removal& remo
 }
 
 /// An agent may change the attributes of its own resource when it stops.
-site::Xml remaining_configuration(site::Xml cib, const site::Removal& removal,
+site::Xml remaining_configuration(const site::Xml& cib, const site::Removal& removal,
                                   const HeldGuests& held) {
-    site::Xml& configuration = cib.ensure("configuration");
+    site::Xml configuration = without_automatic_entries(cib);
     held.erase_traces(configuration);
     std::erase_if(configuration.ensure("resources").children, [&](const site::Xml& resource) {
         return std::ranges::count(removal.resources, resource.get("id")) > 0;
     });
-    return std::move(configuration);
+    return configuration;
 }
 
 /// The running resources that must stop before the change removes them.
@@ -134,7 +113,7 @@ Result<site::Removal> resources_to_stop(Environment& env, const Prediction& pred
 }
 
 /// Stops the resources of REMOVAL. Returns the CIB to change afterwards.
-Result<site::Xml> stop_removed_resources(Environment& env, const site::Xml& before,
+Result<site::Xml> stop_removed_resources(Environment& env, const Prediction& prediction,
                                          const site::Removal& removal, const HeldGuests& held,
                                          const ChangeOptions& options) {
     const auto check_unchanged = [&](const site::Xml& earlier, const site::Xml& later) -> Status {
@@ -148,14 +127,14 @@ Result<site::Xml> stop_removed_resources(Environment& env, const site::Xml& befo
                         "nothing else was changed. Run the same command again.",
                         removal.empty() ? join(held.resources, ", ") : removed_resources(removal)));
     };
-    site::Xml now = before;
+    site::Xml now = prediction.before;
     if (!held.resources.empty()) {
         now = TRY(env.cluster.read());
-        TRY(check_unchanged(before, now));
+        TRY(check_unchanged(prediction.before, now));
     }
     if (!removal.empty()) {
         const site::Xml stopped = site::stopped_first(now, removal);
-        TRY(replace_configuration(env, now, stopped));
+        TRY(write_change(env, prediction, now, stopped));
         now =
             TRY(wait_until_stopped(env, removal, options.wait.value_or(std::chrono::minutes(10))));
         TRY(check_unchanged(stopped, now));
@@ -163,20 +142,11 @@ Result<site::Xml> stop_removed_resources(Environment& env, const site::Xml& befo
     return now;
 }
 
-/// No guest is shut down for a change that is bound to be refused.
-Status check_still_current(Environment& env, const site::Xml& before) {
-    const site::Xml now = TRY(env.cluster.read());
-    return remaining_configuration(before, {}, {}) == remaining_configuration(now, {}, {})
-               ? Status()
-               : fail(ErrorKind::conflict, "the cluster's configuration changed in the meantime; "
-                                           "nothing was changed. Run the same command again.");
-}
-
 Status make_cib_change(Environment& env, const Prediction& prediction,
                        const ChangeOptions& options) {
     env.step_had_no_effect = true;
     auto waited = TRY(wait_for_migrations(env));
-    TRY(check_not_partitioned(env, prediction.before));
+    TRY(check_cib_is_shared(env, prediction.before));
     if (waited && !options.allow_restarts) {
         TRY(check_still_harmless(env, prediction, *std::move(waited)));
     }
@@ -184,14 +154,14 @@ Status make_cib_change(Environment& env, const Prediction& prediction,
     auto interrupted = moved_resources(prediction.interruptions);
     interrupted.insert(interrupted.end(), removal.primitives.begin(), removal.primitives.end());
     if (!interrupted.empty() && env.cluster.acts()) {
-        TRY(check_still_current(env, prediction.before));
+        TRY(check_still_current(env, prediction)); // or guests would shut down in vain
     }
     return with_guests_shut_down(env, interrupted, [&](const HeldGuests& held) -> Status {
         const site::Xml before =
-            TRY(stop_removed_resources(env, prediction.before, removal, held, options));
-        site::Xml after = prediction.after;
+            TRY(stop_removed_resources(env, prediction, removal, held, options));
+        site::Xml after = with_automatic_changes(prediction.before, prediction.after, before);
         held.release(after);
-        return replace_configuration(env, before, after);
+        return write_change(env, prediction, before, after);
     });
 }
 

@@ -76,34 +76,6 @@ std::string pending_return(const site::Topology& topology, const site::ClusterSt
     return {};
 }
 
-bool only_mirror_bans_differ(const site::Xml& before, const site::Xml& after) {
-    const auto changes = site::differences(before, after);
-    return !changes.empty() &&
-           std::ranges::all_of(changes, site::is_mirror_ban, &site::ConfigChange::object);
-}
-
-/// For a monitor interval after a drain, the mirrors ban the stopped replicas one by one. Each ban
-/// conflicts with a change that was planned from CIB, but is no reason to remain in standby.
-Status retry_undrain(Environment& env, site::Xml cib, const std::vector<std::string>& nodes,
-                     const ChangeOptions& options, Error error) {
-    const auto deadline = env.deadline(std::chrono::minutes(1));
-    while (error.kind == ErrorKind::conflict && !deadline.passed(env.clock)) {
-        site::Xml now = TRY(env.cluster.read());
-        if (!only_mirror_bans_differ(cib, now)) {
-            break;
-        }
-        cib = std::move(now);
-        auto change = TRY(site::with_standby(cib, nodes, false));
-        const Status done = make_partial_change(env, cib, std::move(change.cib), options);
-        if (done) {
-            report_effects(env.reporter, {}, {"applied"});
-            return {};
-        }
-        error = done.error();
-    }
-    return fail(std::move(error));
-}
-
 Result<Plan> plan_undrain(Environment& env, const site::Topology& topology,
                           const std::vector<std::string>& nodes, const ChangeOptions& options) {
     site::Xml cib = TRY(env.cluster.read());
@@ -118,16 +90,8 @@ Result<Plan> plan_undrain(Environment& env, const site::Topology& topology,
     }
     env.reporter.result("left_in_standby", change.left);
     env.reporter.result("single_copies", Json::array());
-    Prediction prediction = TRY(predict_change(env, cib, std::move(change.cib)));
-    const bool changes_cib = !prediction.changes.empty();
-    Plan result = plan_change(env, std::move(prediction), options);
-    if (changes_cib) {
-        Step& step = result.steps.front();
-        step.run = [&env, cib = std::move(cib), nodes, options, first_attempt = step.run] {
-            const Status done = first_attempt();
-            return done ? done : retry_undrain(env, cib, nodes, options, done.error());
-        };
-    }
+    Plan result =
+        plan_change(env, TRY(predict_change(env, std::move(cib), std::move(change.cib))), options);
     if (options.wait) {
         Step& wait = result.steps.back();
         wait.run = [&env, topology, returning, timeout = *options.wait, verify = wait.run] {

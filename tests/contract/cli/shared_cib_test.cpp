@@ -83,6 +83,14 @@ TEST_F(SharedCib, apply_survives_what_the_cluster_itself_notes_meanwhile) {
     EXPECT_THAT(run.out, HasSubstr("applied\nrc 0\nnothing to change\n")) << run.err;
 }
 
+TEST_F(SharedCib, apply_survives_a_cleanup_meanwhile) {
+    const auto run = script(
+        "meanwhile 'crm_attribute --type crm_config --name last-lrm-refresh --update 1234'\n"
+        "edit_topology; twinsite apply --yes; echo rc $?\n"
+        "twinsite plan; crm_attribute --type crm_config --name last-lrm-refresh --query --quiet");
+    EXPECT_THAT(run.out, HasSubstr("applied\nrc 0\nnothing to change\n1234\n")) << run.err;
+}
+
 /// The constraint ID is added while undrain makes its plan.
 std::string undrain_during_new_constraint(const std::string& id) {
     return "export id=" + id + R"sh(

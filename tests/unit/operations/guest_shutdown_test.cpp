@@ -10,6 +10,7 @@
 #include <twinsite/operations/vm_control.hpp>
 #include <twinsite/site/drain.hpp>
 #include <twinsite/site/ids.hpp>
+#include <twinsite/site/migration_hold.hpp>
 
 #include <fmt/format.h>
 #include <gmock/gmock.h>
@@ -304,6 +305,17 @@ TEST(GuestShutdown, by_apply_is_undone_if_the_configuration_changes_meanwhile) {
     EXPECT_THAT(fake.events, ElementsAre("shut down rot", "stop rot", "start rot"));
     EXPECT_EQ(fake.primitive("cyan").get("description"), "new");
     EXPECT_FALSE(fake.has_leases());
+}
+
+TEST(GuestShutdown, by_apply_is_not_in_vain_if_a_migration_fails_meanwhile) {
+    SlowGuests fake;
+    fake.topology.vms[0].config = "/srv/rot.xml";
+    const site::Lease hold{site::hold_token("vm_cyan"), INT32_MAX};
+    fake.on_poll = [&] { hold.set_meta(fake.primitive("cyan"), "migration_reason", "refused"); };
+    ASSERT_EQ(fake.apply(), "");
+    EXPECT_THAT(fake.events, ElementsAre("shut down rot", "stop rot", "start rot"));
+    EXPECT_EQ(fake.guests["rot"].config, "/srv/rot.xml");
+    EXPECT_EQ(site::leases_in(fake.cluster.cib, "vm_cyan", hold.token).size(), 1U);
 }
 
 TEST(GuestShutdown, precedes_an_evacuation_on_battery) {
