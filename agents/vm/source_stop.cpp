@@ -36,15 +36,14 @@ void secure_source_stop(const Context& context, Precedence& cluster) {
     if (std::ranges::count(member_nodes(cluster.cib()), source) == 0) {
         return;
     }
-    if (may_move) {
+    if (may_move || has_keeper(context)) { // which aborts the transition when it removes its hold
         settle_source_by_probe(context, source);
-    } else if (!has_keeper(context)) { // which has a hold to remove
-        const std::string task = std::string(await_stop_task) + transition_inputs(cluster.cib());
-        if (const Status kept = start_keeper(context, task); !kept) {
-            log::warning("another move may restart the guest until the resource has stopped on "
-                         "{}: {}",
-                         source, kept.error().message);
-        }
+        return;
+    }
+    const std::string task = std::string(await_stop_task) + transition_inputs(cluster.cib());
+    if (const Status kept = start_keeper(context, task); !kept) {
+        log::warning("another move may restart the guest until the resource has stopped on {}: {}",
+                     source, kept.error().message);
     }
 }
 

@@ -3,6 +3,8 @@
 #include "agents/vm/keeper.hpp"
 #include "tests/unit/vm_agent/fake_pacemaker.hpp"
 
+#include <twinsite/base/file.hpp>
+
 namespace twinsite::vm {
 namespace {
 
@@ -47,6 +49,14 @@ TEST_F(Arriving, the_source_is_probed_if_the_guest_is_wanted_elsewhere) {
 TEST_F(Arriving, the_source_is_probed_if_other_actions_delay_the_new_plan) {
     record("c", "mirror_red", "start", "-1", "193");
     EXPECT_TRUE(probes_the_source([this] { replan(migration); }));
+}
+
+TEST_F(Arriving, the_source_is_probed_if_an_earlier_keeper_has_yet_to_remove_its_hold) {
+    std::filesystem::create_directories(scratch.path() / "run");
+    const auto earlier = try_lock_file(keeper_file(scratch.path() / "run", "vm_rot"));
+    ASSERT_TRUE(earlier);
+    EXPECT_TRUE(probes_the_source([] {}));
+    EXPECT_FALSE(ran(std::string(keeper_verb)));
 }
 
 TEST_F(Arriving, a_lost_source_is_left_to_fencing) {
