@@ -123,7 +123,8 @@ private:
     }
 
     void unmount_when_unused() {
-        const process::BackgroundService service("nfs-mount(" + name_ + ")", {CAP_SYS_ADMIN});
+        const process::BackgroundService service("nfs-mount(" + name_ + ")",
+                                                 {CAP_SYS_ADMIN, CAP_NET_ADMIN});
         Deadline next_request = Deadline::after(clock_, keepalive_interval);
         poll_until(clock_, Deadline::after(clock_, longest_unmount), Milliseconds(500), [&] {
             if (next_request.passed(clock_)) { // with a timeout, because it keeps the mount busy

@@ -38,6 +38,38 @@ std::vector<std::filesystem::path> transports_to(const std::string& ip) {
     return found;
 }
 
+Status replace_stalled_connection(const std::string& ip, process::CommandRunner& runner,
+                                  const Deadline& deadline) {
+    const std::string connections =
+        TRY(runner.run_ok({{"ss", "--tcp", "--numeric", "--info", "state", "established", "dst",
+                            bracketed(ip) + ":2049"},
+                           {},
+                           {}},
+                          deadline));
+    if (connections.find(" backoff:") == std::string::npos) {
+        return {};
+    }
+    const auto transports = transports_to(ip);
+    if (transports.empty()) {
+        return fail(ErrorKind::not_found, "sysfs lists no RPC transport to " + ip);
+    }
+    for (const auto& attribute : transports) { // the write can block
+        TRY(runner.run_ok({{"tee", attribute.string()}, ip + "\n", {}}, deadline));
+    }
+    return {};
+}
+
+/// A connection attempt cannot be replaced, and its retransmissions slow down too. Without a
+/// neighbor entry, it fails within seconds and the kernel starts the next.
+Status forget_hardware_address(const std::string& ip, process::CommandRunner& runner,
+                               const Deadline& deadline) {
+    std::vector<std::string> argv{"ip", "neighbor", "flush", "to", ip};
+    for (const char* state : {"reachable", "stale", "delay", "probe"}) {
+        argv.insert(argv.end(), {"nud", state});
+    }
+    return runner.run_ok({std::move(argv), {}, {}}, deadline).map([](const std::string&) {});
+}
+
 Status force_unmount(const std::string& name, process::CommandRunner& runner,
                      const Deadline& deadline, const std::filesystem::path& table) {
     // The kernel fails the requests first, and only then finds out whether the mount is busy.
@@ -110,24 +142,10 @@ Status reconnect_if_stalled(const std::string& name, process::CommandRunner& run
     if (mount == mounts.end()) {
         return {};
     }
-    const std::string& ip = mount->second;
-    const std::string connections =
-        TRY(runner.run_ok({{"ss", "--tcp", "--numeric", "--info", "state", "established", "dst",
-                            bracketed(ip) + ":2049"},
-                           {},
-                           {}},
-                          deadline));
-    if (connections.find(" backoff:") == std::string::npos) {
-        return {};
-    }
-    const auto transports = transports_to(ip);
-    if (transports.empty()) {
-        return fail(ErrorKind::not_found, "sysfs lists no RPC transport to " + ip);
-    }
-    for (const auto& attribute : transports) { // the write can block
-        TRY(runner.run_ok({{"tee", attribute.string()}, ip + "\n", {}}, deadline));
-    }
-    return {};
+    // First, so that the new connection attempt finds no entry.
+    const Status forgotten = forget_hardware_address(mount->second, runner, deadline);
+    TRY(replace_stalled_connection(mount->second, runner, deadline));
+    return forgotten;
 }
 
 Status cancel_pending_writes(const std::vector<std::string>& disk_paths,

@@ -1,6 +1,7 @@
 """The NFS agents with a real kernel. The node serves and mounts; a network namespace is a second host, "other"."""
 
 import os
+import re
 import select
 import subprocess
 import time
@@ -189,6 +190,28 @@ class Datastores(unittest.TestCase):
         finally:
             sh("ip -n twinsite-one rule delete sport 2049 blackhole")
         self.assert_lock_is_kept(guest)
+
+    def test_a_host_does_not_wait_for_the_retransmissions_to_a_cached_hardware_address(self):
+        attempts = set()
+
+        def keeps_trying():
+            attempts.update(re.findall(r" sk:(\w+)", sh("ss -Htne state syn-sent dst 192.0.2.111:2049").stdout))
+            return len(attempts) >= 3
+
+        sh("ip ntable change name arp_cache dev storage base_reachable 600000")
+        self.addCleanup(sh, "ip ntable change name arp_cache dev storage base_reachable 30000; ip neighbor flush dev storage")
+        for action in ("monitor", "stop"):
+            with self.subTest(action):
+                guest = self.guest(ONE)
+                sh("ip neighbor replace 192.0.2.111 dev storage lladdr 02:00:00:00:00:01 nud reachable")
+                withdraw("one")
+                attempts.clear()
+                agent("nfs-mount", action, "one")
+                tried = eventually(keeps_trying, 25)
+                serve("one")
+                self.assert_lock_is_kept(guest)
+                guest.communicate()
+                self.assertTrue(tried, attempts)
 
     def test_an_isolated_host_that_has_read_an_image_does_not_delay_its_writer(self):
         sh("cp /mnt/one/images/a.qcow2 /mnt/one/images/b.qcow2")
