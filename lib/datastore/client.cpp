@@ -143,7 +143,7 @@ Status reconnect_if_stalled(const std::string& name, process::CommandRunner& run
         return {};
     }
     // First, so that the new connection attempt finds no entry.
-    const Status forgotten = forget_hardware_address(mount->second, runner, deadline);
+    Status forgotten = forget_hardware_address(mount->second, runner, deadline);
     TRY(replace_stalled_connection(mount->second, runner, deadline));
     return forgotten;
 }
