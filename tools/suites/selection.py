@@ -52,9 +52,10 @@ MINUTES = {name: minutes for minutes, names in {
     20: "unit host quick_start minimal_qemu load remote power xen vmware mirror losses",
     25: "console by_hand_pcs by_hand_crm life_cycle isolation disk_moves fuzz",
     30: "networks_backups safety multipath package campaign",
-    45: "drbd_9 two_hosts stock_hosts long_outage one_fault planned_work arbitrated sanitize upgrade upgrade-release deploy "
+    45: "drbd_9 two_hosts stock_hosts long_outage one_fault planned_work arbitrated sanitize upgrade upgrade-release "
         "vm_migration datastore_images",
     55: "second_fault",
+    70: "deploy",
     75: "xen_cluster",
 }.items() for name in names.split()}
 UNKNOWN_MINUTES = 30
