@@ -16,6 +16,7 @@
 #include <sys/vfs.h>
 
 #include <cerrno>
+#include <future>
 
 namespace {
 
@@ -24,6 +25,7 @@ using namespace twinsite;
 /// Longer than a planned move of the server.
 constexpr std::chrono::seconds server_timeout{8};
 constexpr std::chrono::seconds reconnect_timeout{4};
+constexpr std::chrono::seconds reconnect_interval{2};
 constexpr std::chrono::seconds unmount_wait{2};
 /// For guests that are still migrating away, or that stay because they cannot.
 constexpr std::chrono::days longest_unmount{30};
@@ -110,10 +112,15 @@ private:
     /// It also runs while Pacemaker does not, because guests may.
     void keep_lease_alive() {
         const Status began = keepalive_.begin([this] {
-            const process::BackgroundService service("nfs-mount(" + name_ + ")", {});
+            const process::BackgroundService service("nfs-mount(" + name_ + ")", {CAP_NET_ADMIN});
             while (read_file(marker_)) {
-                struct statfs usage {};
-                ::statfs(datastore::mount_point(name_).c_str(), &usage);
+                const auto reply = std::async(std::launch::async, [this] {
+                    struct statfs usage {};
+                    ::statfs(datastore::mount_point(name_).c_str(), &usage);
+                });
+                while (reply.wait_for(reconnect_interval) == std::future_status::timeout) {
+                    reconnect();
+                }
                 clock_.pause(keepalive_interval);
             }
         });

@@ -1,6 +1,7 @@
 #include <twinsite/base/canonical.hpp>
 #include <twinsite/base/datastore_layout.hpp>
 #include <twinsite/base/file.hpp>
+#include <twinsite/base/port_probe.hpp>
 #include <twinsite/base/text.hpp>
 #include <twinsite/datastore/client.hpp>
 
@@ -8,6 +9,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cstdlib>
 
 namespace twinsite::datastore {
 
@@ -17,6 +19,8 @@ namespace {
 constexpr const char* nfs_options =
     "vers=4.2,hard,timeo=10,retrans=2,retry=0,lookupcache=positive,nosuid,nodev,noexec";
 constexpr Milliseconds longest_ping{3000};
+/// Up to this interval between retransmissions, a new connection gains nothing.
+constexpr double longest_retransmission_ms = 3000;
 constexpr Milliseconds exit_time{1500};
 
 std::string bracketed(const std::string& ip) {
@@ -38,17 +42,33 @@ std::vector<std::filesystem::path> transports_to(const std::string& ip) {
     return found;
 }
 
-Status replace_stalled_connection(const std::string& ip, process::CommandRunner& runner,
-                                  const Deadline& deadline) {
-    const std::string connections =
-        TRY(runner.run_ok({{"ss", "--tcp", "--numeric", "--info", "state", "established", "dst",
-                            bracketed(ip) + ":2049"},
-                           {},
-                           {}},
-                          deadline));
-    if (connections.find(" backoff:") == std::string::npos) {
-        return {};
-    }
+/// Applies ACTION to the sockets to the server at IP which are in STATE.
+process::Command ss(const char* action, const char* state, const std::string& ip) {
+    return {{"ss", "--tcp", "--numeric", action, "state", state, "dst",
+             fmt::format("{}:{}", bracketed(ip), server_port)},
+            {},
+            {}};
+}
+
+Result<bool> is_stalled(const char* state, const std::string& ip, process::CommandRunner& runner,
+                        const Deadline& deadline) {
+    const std::string sockets = TRY(runner.run_ok(ss("--info", state, ip), deadline));
+    return std::ranges::any_of(split(sockets, " \t\n"), [](const std::string& word) {
+        constexpr std::string_view label = "rto:";
+        return word.starts_with(label) &&
+               std::strtod(word.substr(label.size()).c_str(), nullptr) > longest_retransmission_ms;
+    });
+}
+
+bool is_reachable(const std::string& ip, const Deadline& deadline) {
+    const SystemClock clock;
+    const Milliseconds wait = std::min(longest_ping, deadline.left(clock) * 3 / 4);
+    return probe_ports({{ip, server_port}}, deadline.within(clock, wait)) ==
+           std::vector{Passage::open};
+}
+
+Status replace_connection(const std::string& ip, process::CommandRunner& runner,
+                          const Deadline& deadline) {
     const auto transports = transports_to(ip);
     if (transports.empty()) {
         return fail(ErrorKind::not_found, "sysfs lists no RPC transport to " + ip);
@@ -59,8 +79,8 @@ Status replace_stalled_connection(const std::string& ip, process::CommandRunner&
     return {};
 }
 
-/// A connection attempt cannot be replaced, and its retransmissions slow down too. Without a
-/// neighbor entry, it fails within seconds and the kernel starts the next.
+/// Without a neighbor entry, a connection attempt fails within seconds instead of slowing down, and
+/// the kernel starts the next.
 Status forget_hardware_address(const std::string& ip, process::CommandRunner& runner,
                                const Deadline& deadline) {
     std::vector<std::string> argv{"ip", "neighbor", "flush", "to", ip};
@@ -142,9 +162,19 @@ Status reconnect_if_stalled(const std::string& name, process::CommandRunner& run
     if (mount == mounts.end()) {
         return {};
     }
-    // First, so that the new connection attempt finds no entry.
-    Status forgotten = forget_hardware_address(mount->second, runner, deadline);
-    TRY(replace_stalled_connection(mount->second, runner, deadline));
+    const std::string& ip = mount->second;
+    if (!TRY(is_stalled("connected", ip, runner, deadline))) {
+        return {};
+    }
+    Status forgotten = forget_hardware_address(ip, runner, deadline);
+    // Not any sooner: the new attempt would slow down too, and only some kernels can end it.
+    if (is_reachable(ip, deadline)) {
+        if (TRY(is_stalled("established", ip, runner, deadline))) {
+            TRY(replace_connection(ip, runner, deadline));
+        } else if (TRY(is_stalled("syn-sent", ip, runner, deadline))) {
+            TRY(runner.run_ok(ss("--kill", "syn-sent", ip), deadline));
+        }
+    }
     return forgotten;
 }
 

@@ -19,6 +19,15 @@
 #include <filesystem>
 #include <nlohmann/json.hpp>
 
+namespace twinsite {
+
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Port, address, number, udp)
+NLOHMANN_JSON_SERIALIZE_ENUM(Passage, {{Passage::silent, "silent"},
+                                       {Passage::rejected, "rejected"},
+                                       {Passage::open, "open"}})
+
+} // namespace twinsite
+
 namespace twinsite::deploy {
 
 using Json = nlohmann::json;
@@ -244,10 +253,6 @@ NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(TlsCredentials, service, authority, server, c
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(LibvirtReport, credentials, host_name, host_uuid,
                                                 host_uuid_configured, socket_state,
                                                 socket_unit_file, modular)
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Port, address, number, udp)
-NLOHMANN_JSON_SERIALIZE_ENUM(Passage, {{Passage::silent, "silent"},
-                                       {Passage::rejected, "rejected"},
-                                       {Passage::open, "open"}})
 // A question that an older caller does not know is not asked.
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(Questions, disks, mirrors, addresses, files,
                                                 watchdog, hypervisors, inventory, pools, libvirt,

@@ -1,3 +1,4 @@
+#include <twinsite/base/datastore_layout.hpp>
 #include <twinsite/base/text.hpp>
 #include <twinsite/deploy/firewall.hpp>
 #include <twinsite/site/storage.hpp>
@@ -13,7 +14,6 @@ namespace {
 constexpr std::int64_t first_corosync_port = 5405;
 constexpr std::int64_t pacemaker_remote_port = 3121;
 constexpr std::int64_t iscsi_target_port = 3260;
-constexpr std::int64_t nfs_server_port = 2049;
 constexpr std::int64_t libvirt_listener_port = 16514;
 constexpr std::int64_t first_migration_port = 49152;
 
@@ -71,7 +71,7 @@ struct PortsOf {
         }
         const bool iscsi = site::capabilities_of(lun).iscsi;
         for (const std::string& address : addresses) {
-            add({address, iscsi ? iscsi_target_port : nfs_server_port}, iscsi ? "iSCSI" : "NFS",
+            add({address, iscsi ? iscsi_target_port : datastore::server_port}, iscsi ? "iSCSI" : "NFS",
                 exact);
             if (lun.has_grants()) {
                 add({address, lun.target.grant_port}, "grants", exact);

@@ -22,8 +22,6 @@ void judge_cluster(NodeReport& report, const Result<process::Output>& in_force,
 
 /// Where this host's distribution has the file that Debian has at PATH. ROOT is "" except in tests.
 std::string path_on_this_host(const std::string& path, const std::string& root = {});
-/// Whether each of PORTS can be reached, all at the same time.
-std::vector<Passage> probe_ports(const std::vector<Port>& ports, const Deadline& deadline);
 
 /// Everything that QUESTIONS ask, and what needs no question.
 NodeReport look(const Questions& questions, process::CommandRunner& runner, Clock& clock);

@@ -11,6 +11,7 @@ inline constexpr std::string_view mount_root = "/srv/twinsite/";
 inline constexpr const char* export_directory = "images";
 /// Carries the floating address in the server's network namespace.
 inline constexpr const char* server_interface = "nfs0";
+inline constexpr int server_port = 2049;
 
 /// Where the compute hosts see it.
 inline std::string mount_point(std::string_view name) {

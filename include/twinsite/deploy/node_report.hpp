@@ -1,6 +1,7 @@
 // What a machine says of itself before, and while, it is a node of the cluster.
 #pragma once
 
+#include <twinsite/base/port_probe.hpp>
 #include <twinsite/deploy/host_report.hpp>
 
 #include <cstdint>
@@ -34,20 +35,6 @@ struct NodeFile {
     std::string group{}; ///< "" for root's
     Origin origin = Origin::other;
     bool operator==(const NodeFile&) const = default;
-};
-
-/// A port of another node, on which nothing needs to listen yet.
-struct Port {
-    std::string address{};
-    std::int64_t number = 0;
-    bool udp = false;
-    bool operator==(const Port&) const = default;
-};
-
-enum class Passage {
-    silent,   ///< dropped or, for UDP, received by a program
-    rejected, ///< by a firewall
-    open,
 };
 
 /// What is looked at.

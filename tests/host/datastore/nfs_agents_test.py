@@ -176,26 +176,32 @@ class Datastores(unittest.TestCase):
 
     def test_a_host_does_not_wait_for_the_retransmissions_of_a_dead_connection(self):
         def connections():
-            return sh("ss -Htn state established dst 192.0.2.111:2049 | awk '{print $3}'").stdout.split()
+            return sh("ss -Htn state established dst 192.0.2.111:2049 sport lt :1024 | awk '{print $3}'").stdout.split()
 
-        guest = self.guest(ONE)
         before = connections()
         agent("nfs-mount", "monitor", "one")
         self.assertEqual(connections(), before)
         self.assertEqual(len(before), 1)
-        sh("ip -n twinsite-one rule add sport 2049 blackhole")
-        try:
-            agent("nfs-mount", "monitor", "one")
-            self.assertEqual(connections(), [])
-        finally:
-            sh("ip -n twinsite-one rule delete sport 2049 blackhole")
-        self.assert_lock_is_kept(guest)
+        for action in ("monitor", "stop"):
+            with self.subTest(action):
+                guest = self.guest(ONE)
+                sh("ip -n twinsite-one rule add sport 2049 blackhole")  # ARP is still answered
+                try:
+                    started = time.monotonic()
+                    agent("nfs-mount", action, "one")
+                    time.sleep(started + 31 - time.monotonic())  # the kernel's next packet is over 10 s away
+                finally:
+                    sh("ip -n twinsite-one rule delete sport 2049 blackhole")
+                found = sh(f"timeout -s KILL 8 stat --file-system {ONE}", check=False)
+                self.assert_lock_is_kept(guest)
+                guest.communicate()
+                self.assertEqual(found.returncode, 0)
 
     def test_a_host_does_not_wait_for_the_retransmissions_to_a_cached_hardware_address(self):
         attempts = set()
 
         def keeps_trying():
-            attempts.update(re.findall(r" sk:(\w+)", sh("ss -Htne state syn-sent dst 192.0.2.111:2049").stdout))
+            attempts.update(re.findall(r" sk:(\w+)", sh("ss -Htne state syn-sent dst 192.0.2.111:2049 sport lt :1024").stdout))
             return len(attempts) >= 3
 
         sh("ip ntable change name arp_cache dev storage base_reachable 600000")
@@ -205,6 +211,7 @@ class Datastores(unittest.TestCase):
                 guest = self.guest(ONE)
                 sh("ip neighbor replace 192.0.2.111 dev storage lladdr 02:00:00:00:00:01 nud reachable")
                 withdraw("one")
+                sh("echo 192.0.2.111 | tee /sys/kernel/sunrpc/xprt-switches/*/*/dstaddr")  # as after the kernel's timeout
                 attempts.clear()
                 agent("nfs-mount", action, "one")
                 tried = eventually(keeps_trying, 25)

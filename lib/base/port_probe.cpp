@@ -1,7 +1,6 @@
-// Tells a port that a firewall blocks from one on which nothing listens yet.
-#include "lib/deploy/look.hpp"
-
 #include <twinsite/base/handle.hpp>
+#include <twinsite/base/port_probe.hpp>
+#include <twinsite/base/result.hpp>
 
 #include <netdb.h>
 #include <netinet/in.h>
@@ -10,7 +9,7 @@
 
 #include <cerrno>
 
-namespace twinsite::deploy {
+namespace twinsite {
 
 namespace {
 
@@ -61,7 +60,7 @@ std::vector<Passage> probe_ports(const std::vector<Port>& ports, const Deadline&
     for (const Port& port : ports) {
         auto socket = knock(port);
         if (!socket) {
-            return {}; // look_for() reports that, and it says nothing about a firewall
+            return {};
         }
         sockets.push_back(*std::move(socket));
     }
@@ -74,4 +73,4 @@ std::vector<Passage> probe_ports(const std::vector<Port>& ports, const Deadline&
     return passages;
 }
 
-} // namespace twinsite::deploy
+} // namespace twinsite
