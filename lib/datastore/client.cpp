@@ -9,7 +9,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <cstdlib>
+#include <cstdint>
 
 namespace twinsite::datastore {
 
@@ -19,8 +19,8 @@ namespace {
 constexpr const char* nfs_options =
     "vers=4.2,hard,timeo=10,retrans=2,retry=0,lookupcache=positive,nosuid,nodev,noexec";
 constexpr Milliseconds longest_ping{3000};
-/// Up to this interval between retransmissions, a new connection gains nothing.
-constexpr double longest_retransmission_ms = 3000;
+/// A third of the grace period. The server may only be busy, but the host cannot tell.
+constexpr Milliseconds longest_silence{10000};
 constexpr Milliseconds exit_time{1500};
 
 std::string bracketed(const std::string& ip) {
@@ -54,9 +54,9 @@ Result<bool> is_stalled(const char* state, const std::string& ip, process::Comma
                         const Deadline& deadline) {
     const std::string sockets = TRY(runner.run_ok(ss("--info", state, ip), deadline));
     return std::ranges::any_of(split(sockets, " \t\n"), [](const std::string& word) {
-        constexpr std::string_view label = "rto:";
+        constexpr std::string_view label = "lastack:";
         return word.starts_with(label) &&
-               std::strtod(word.substr(label.size()).c_str(), nullptr) > longest_retransmission_ms;
+               parse_integer(word.substr(label.size()), longest_silence.count(), INT64_MAX);
     });
 }
 

@@ -71,8 +71,8 @@ struct PortsOf {
         }
         const bool iscsi = site::capabilities_of(lun).iscsi;
         for (const std::string& address : addresses) {
-            add({address, iscsi ? iscsi_target_port : datastore::server_port}, iscsi ? "iSCSI" : "NFS",
-                exact);
+            add({address, iscsi ? iscsi_target_port : datastore::server_port},
+                iscsi ? "iSCSI" : "NFS", exact);
             if (lun.has_grants()) {
                 add({address, lun.target.grant_port}, "grants", exact);
             }

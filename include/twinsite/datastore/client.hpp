@@ -23,9 +23,9 @@ Status mount_datastore(const std::string& name, const std::string& ip,
 Status ping_server(const std::string& name, process::CommandRunner& runner,
                    const Deadline& deadline);
 
-/// Replaces a connection whose packets are no longer acknowledged, if the server can be reached
-/// again. The kernel would keep it for three minutes whatever the mount options are, and retransmit
-/// too rarely to find the server's successor within its grace period.
+/// Replaces a connection that has fallen silent, if the server can be reached. The kernel would
+/// keep it for three minutes whatever the mount options are, and send too rarely to find the
+/// server's successor within its grace period.
 Status reconnect_if_stalled(const std::string& name, process::CommandRunner& runner,
                             const Deadline& deadline);
 

@@ -220,6 +220,24 @@ class Datastores(unittest.TestCase):
                 guest.communicate()
                 self.assertTrue(tried, attempts)
 
+    def test_a_guest_keeps_its_lock_if_the_server_hangs_before_it_fails(self):
+        guest = self.guest(ONE)
+        sh(f"truncate -s 16M {ONE}/busy")
+        bench = f"qemu-img bench -w -f raw -t none -i native -d 128 -c 9999999 {ONE}/busy"  # more than the server has threads
+        load = self.enterContext(subprocess.Popen(bench.split(), stdout=subprocess.DEVNULL))
+        self.addCleanup(load.kill)
+        time.sleep(2)
+        sh("fsfreeze --freeze /mnt/one")
+        try:  # TCP acknowledges all requests, so the host has nothing to retransmit.
+            time.sleep(5)
+            agent("vip", "stop", "one")
+        finally:
+            sh("fsfreeze --unfreeze /mnt/one")
+        agent("nfs-server", "stop", "one")
+        serve("one")
+        time.sleep(35)  # the grace period
+        self.assert_lock_is_kept(guest)
+
     def test_an_isolated_host_that_has_read_an_image_does_not_delay_its_writer(self):
         sh("cp /mnt/one/images/a.qcow2 /mnt/one/images/b.qcow2")
         self.mount_on_other()
