@@ -194,12 +194,14 @@ def unfit_host(lab: Lab) -> None:
     """First twinsited keeps the guest off the host. Without its report, the migration fails."""
     constraint = lab.output(f"cibadmin -Q --xpath \"//rsc_location[@id='twinsite-host-{VM}']\"")
     home = lab.node(ElementTree.fromstring(constraint).attrib["node"])
+    # After `crm_resource --ban`, a manual move, the guest would not return. With -INFINITY, the host would not need its bridge.
+    away = f"""--scope constraints --xml-text '<rsc_location id="away" rsc="{VM}" node="{home.name}" score="-1000"/>'"""
 
     def action() -> None:
-        lab.run(f"crm_resource --ban --resource {VM} --node {home.name} && crm_resource --wait")
+        lab.run(f"cibadmin --create {away} && crm_resource --wait")
         slow.set_unfit(home, True)
         await_finding(lab, "node-unready", home.name, "br0")
-        lab.run(f"crm_resource --clear --resource {VM} && crm_resource --wait")
+        lab.run(f"cibadmin --delete {away} && crm_resource --wait")
         require(host_of(lab, GUEST) is not home and not finding(lab, "vm-migration-waiting", VM), "an unready host was tried")
         lab.output("systemctl stop twinsited; attrd_updater --name twinsite-readiness --delete", on=home)
         await_finding(lab, "vm-migration-waiting", VM, "still running")
