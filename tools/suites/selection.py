@@ -50,10 +50,12 @@ MINUTES = {name: minutes for minutes, names in {
     12: "storage_thick target_moves volumes cold_start",
     15: "storage_kinds truth weekly recovery tpm_reservations site_actions",
     20: "unit host quick_start minimal_qemu load remote power xen vmware mirror losses",
-    25: "console by_hand_pcs by_hand_crm life_cycle isolation disk_moves fuzz",
+    25: "console by_hand_pcs by_hand_crm life_cycle isolation fuzz",
     30: "networks_backups safety multipath package campaign",
-    45: "drbd_9 two_hosts stock_hosts long_outage one_fault planned_work arbitrated sanitize upgrade upgrade-release "
+    35: "disk_moves",
+    45: "drbd_9 two_hosts stock_hosts long_outage one_fault arbitrated sanitize upgrade upgrade-release "
         "vm_migration datastore_images",
+    50: "planned_work",
     55: "second_fault",
     70: "deploy",
     75: "xen_cluster",
