@@ -53,10 +53,11 @@ MINUTES = {name: minutes for minutes, names in {
     25: "console by_hand_pcs by_hand_crm life_cycle isolation fuzz",
     30: "networks_backups safety multipath package campaign",
     35: "disk_moves",
-    45: "drbd_9 two_hosts stock_hosts long_outage one_fault arbitrated sanitize upgrade upgrade-release "
+    45: "drbd_9 two_hosts stock_hosts long_outage one_fault sanitize upgrade upgrade-release "
         "vm_migration datastore_images",
     50: "planned_work",
     55: "second_fault",
+    60: "arbitrated",
     70: "deploy",
     75: "xen_cluster",
 }.items() for name in names.split()}
