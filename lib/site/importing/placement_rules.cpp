@@ -1,8 +1,8 @@
 // The constraints of lib/site/render/cib_rules.cpp, read back.
 #include "lib/site/importing/working.hpp"
+#include "lib/site/model/empty_clones.hpp"
 #include "lib/site/model/placement.hpp"
 #include "lib/site/model/readiness_rules.hpp"
-#include "lib/site/model/spread.hpp"
 #include "lib/site/render/cib_rules.hpp"
 
 #include <twinsite/site/manual_moves.hpp>
@@ -43,8 +43,8 @@ std::vector<std::string> listed_in(const Xml& constraint, const char* part, cons
 bool is_placement_rule(std::string_view id) {
     return id.starts_with(yield_prefix) || id.starts_with(cib::allowed_hosts_prefix) ||
            id.starts_with(cib::avoid_prefix) || id.starts_with(cib::unscored_prefix) ||
-           id.starts_with(readiness_prefix) || id.starts_with(spread_prefix) ||
-           anti_affinity_with_id(id);
+           id.starts_with(readiness_prefix) || is_of_empty_clone(id) ||
+           id.starts_with(cib::storage_only_prefix) || anti_affinity_with_id(id);
 }
 
 void import_placement_rules(Working& work) {

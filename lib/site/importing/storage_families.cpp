@@ -117,7 +117,8 @@ private:
 
     void bind(bool orders) {
         for (const Bond& bond : work_.bonds) {
-            if (bond.order != orders || bond.score <= 0 || !bond.by.empty() || bond.serialize) {
+            const bool by_node = bond.by.empty() || (bond.with_promoted && bond.score == infinity);
+            if (bond.order != orders || bond.score <= 0 || !by_node || bond.serialize) {
                 continue;
             }
             const auto one = point_of(bond.resource);

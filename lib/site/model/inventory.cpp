@@ -1,7 +1,7 @@
 #include "lib/site/model/inventory.hpp"
 
+#include "lib/site/model/empty_clones.hpp"
 #include "lib/site/model/pacemaker_syntax.hpp"
-#include "lib/site/model/spread.hpp"
 
 #include <fmt/format.h>
 
@@ -182,7 +182,7 @@ Inventory::Inventory(const Xml& section)
     }
     std::vector<const Xml*> around;
     for (const Xml& element : resources->children) {
-        if (element.name != "template" && !element.get("id").starts_with(spread_prefix)) {
+        if (element.name != "template" && !is_of_empty_clone(element.get("id"))) {
             top_level_.emplace_back(element.get("id"));
             add(element, around);
         }

@@ -1,7 +1,8 @@
 // Every score in one place, because they only make sense together.
 //
 // A VM's site: at home 100; where its LUN is 500. So a VM follows its LUN (vm_follows_lun), and
-// goes home with it. When it must not follow, 50 loses against home.
+// goes home with it. When it must not follow, 10 loses against home. Pacemaker 3 subtracts it twice
+// per LUN when it ranks the VMs of a site whose storage host is down, and home must outweigh that.
 // A VM's host within its site: 20 for the host twinsite spread it to, against 10 for staying: a VM
 // whose host returns goes back there by live migration, and nothing else makes it move. 1 for the
 // host it goes to while that one or its site is gone: enough to decide between equals. The 20 fall
@@ -12,7 +13,7 @@
 // its group's members sums up and must stay below 200 when failback is automatic.
 // With failback manual the LUN's stickiness (two members, 300 together) outweighs home; VMs still
 // follow their LUN (500 against 200 + 100). Those that do not follow stay where they are, too (200
-// against 100 + 50 + 20). In a failback window home weighs 1000 more.
+// against 100 + 10 + 20). In a failback window home weighs 1000 more.
 #pragma once
 
 #include <twinsite/site/topology.hpp>
@@ -66,7 +67,7 @@ inline bool keeps_to_lun(const Policy& policy) {
 inline Scores scores_for(const Policy& policy) {
     Scores scores;
     if (!policy.vm_follows_lun) {
-        scores.vm_with_lun = 50;
+        scores.vm_with_lun = 10;
     }
     scores.vm_with_lun_infinite = keeps_to_lun(policy);
     if (policy.failback != Failback::automatic) {

@@ -1,6 +1,7 @@
 #include "lib/site/model/ours.hpp"
 #include "lib/site/model/pacemaker_syntax.hpp"
 #include "lib/site/render/cib_parts.hpp"
+#include "lib/site/render/cib_rank.hpp"
 #include "lib/site/render/cib_spread.hpp"
 
 #include <twinsite/site/ids.hpp>
@@ -140,6 +141,7 @@ Xml add_all(const Topology& topology, Section& resources, Section& constraints) 
     }
     cib::add_spread_clones(topology, scores, resources, constraints);
     cib::add_vms(topology, scores, resources, constraints);
+    cib::add_rank_clones(topology, scores, resources, constraints);
     cib::add_health_rules(topology, scores, constraints);
     return levels;
 }

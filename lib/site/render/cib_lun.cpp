@@ -1,4 +1,5 @@
 #include "lib/site/render/cib_parts.hpp"
+#include "lib/site/render/cib_rules.hpp"
 #include "lib/site/storage/cib/resources.hpp"
 
 #include <twinsite/base/failback.hpp>
@@ -10,6 +11,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <set>
 
 namespace twinsite::site::cib {
 
@@ -119,6 +121,32 @@ Xml tiebreaker_unpromoted(const Lun& lun) {
     return constraint;
 }
 
+/// With one replica per site and a ban from all other nodes, the same site means the same node. A
+/// colocation by node would rank the VMs on storage hosts above all others (decision 0010).
+void add_colocation_with_primary(const Topology& topology, const Lun& lun, Section& constraints) {
+    const std::string group = lun_group_id(lun.name);
+    Xml colocation{"rsc_colocation",
+                   {{"id", fmt::format("{}colocate-{}", constraint_prefix, group)},
+                    {"rsc", group},
+                    {"with-rsc", mirror_clone_id(lun.name)},
+                    {"with-rsc-role", "Promoted"},
+                    {"score", "INFINITY"}},
+                   {}};
+    std::vector<std::string> nodes;
+    std::set<std::string_view> sites;
+    for (const Replica& replica : lun.replicas()) {
+        nodes.push_back(replica.node);
+        if (const Node* node = topology.node(replica.node)) {
+            sites.insert(node->site);
+        }
+    }
+    if (sites.size() == nodes.size()) {
+        colocation.set("node-attribute", site_attribute);
+        constraints.add(only_on(std::string(storage_only_prefix) + group, group, nodes));
+    }
+    constraints.add(std::move(colocation));
+}
+
 } // namespace
 
 Pairs member_meta(int stickiness) {
@@ -156,13 +184,7 @@ void add_lun(const Topology& topology, const Lun& lun, const Scores& scores, Sec
     }
     const std::string group = lun_group_id(lun.name);
     const std::string clone = mirror_clone_id(lun.name);
-    constraints.add({"rsc_colocation",
-                     {{"id", fmt::format("{}colocate-{}", constraint_prefix, group)},
-                      {"rsc", group},
-                      {"with-rsc", clone},
-                      {"with-rsc-role", "Promoted"},
-                      {"score", "INFINITY"}},
-                     {}});
+    add_colocation_with_primary(topology, lun, constraints);
     constraints.add({"rsc_order",
                      {{"id", fmt::format("{}order-{}", constraint_prefix, group)},
                       {"first", clone},

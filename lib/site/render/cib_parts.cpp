@@ -64,6 +64,18 @@ Xml primitive(std::string_view id, std::string_view klass, std::string_view prov
     return xml;
 }
 
+Xml empty_clone(const std::string& id, const Pairs& utilization, const std::string& priority) {
+    Xml member = primitive(id, "ocf", "pacemaker", "Dummy");
+    // pcs would add a monitor of its own.
+    add_operations(member, {{.name = "monitor", .interval = "10s", .timeout = "20s"}});
+    add_pairs(member, "utilization", id + "-utilization", utilization);
+    Xml clone{"clone", {{"id", id + "-clone"}}, {}};
+    clone.add(std::move(member));
+    add_pairs(clone, "meta_attributes", id + "-clone-meta_attributes",
+              {{"clone-max", "0"}, {"priority", priority}});
+    return clone;
+}
+
 Xml location(std::string_view id, std::string_view resource, std::string_view node,
              std::string_view score) {
     return {"rsc_location",

@@ -37,6 +37,10 @@ void add_operations(Xml& primitive, const std::vector<Operation>& operations);
 Xml primitive(std::string_view id, std::string_view klass, std::string_view provider,
               std::string_view type);
 
+/// The clone ID-clone, which has no instances. Its agent is never called, not even for a probe.
+Xml empty_clone(const std::string& id, const Pairs& utilization = {},
+                const std::string& priority = {});
+
 /// RESOURCE is an id; NODE is kept away, or preferred, by SCORE.
 Xml location(std::string_view id, std::string_view resource, std::string_view node,
              std::string_view score);

@@ -5,7 +5,7 @@
 // and Pacemaker considers each VM alone.
 #include "lib/site/render/cib_spread.hpp"
 
-#include "lib/site/model/spread.hpp"
+#include "lib/site/model/empty_clones.hpp"
 
 #include <twinsite/site/ids.hpp>
 #include <twinsite/site/storage.hpp>
@@ -14,23 +14,6 @@
 
 namespace twinsite::site::cib {
 
-namespace {
-
-/// Without instances, its agent is never called, not even for a probe.
-Xml spread_clone(const std::string& id) {
-    Xml member = primitive(id, "ocf", "pacemaker", "Dummy");
-    // pcs would add a monitor of its own.
-    add_operations(member, {{.name = "monitor", .interval = "10s", .timeout = "20s"}});
-    add_pairs(member, "utilization", id + "-utilization", {{"twinsite-unavailable", "1"}});
-    Xml clone{"clone", {{"id", id + "-clone"}}, {}};
-    clone.add(std::move(member));
-    add_pairs(clone, "meta_attributes", id + "-clone-meta_attributes",
-              {{"clone-max", "0"}, {"priority", "-1000000"}});
-    return clone;
-}
-
-} // namespace
-
 void add_spread_clones(const Topology& topology, const Scores& scores, Section& resources,
                        Section& constraints) {
     for (const Lun& lun : topology.luns) {
@@ -38,7 +21,7 @@ void add_spread_clones(const Topology& topology, const Scores& scores, Section& 
             continue;
         }
         const std::string id = std::string(spread_prefix) + lun.name;
-        resources.add(spread_clone(id));
+        resources.add(empty_clone(id, {{"twinsite-unavailable", "1"}}, "-1000000"));
         constraints.add({"rsc_colocation",
                          {{"id", fmt::format("{}-with-{}", id, lun_group_id(lun.name))},
                           {"rsc", id + "-clone"},

@@ -110,8 +110,24 @@ void bind_to_device(const Vm& vm, const std::string& lun, Section& constraints) 
                      {}});
 }
 
+/// By LUN. Through the group, Pacemaker 2.1.5 would rank the running VMs of a site whose storage
+/// host is down no higher than stopped ones (decision 0010).
+using FirstMembers = std::unordered_map<std::string_view, std::string>;
+
+FirstMembers first_members(const Topology& topology, const Scores& scores) {
+    FirstMembers members;
+    for (const Lun& lun : topology.luns) {
+        if (!scores.vm_with_lun_infinite && capabilities_of(lun).fails_over) {
+            members.emplace(
+                lun.name,
+                resources_of(lun).group(topology, lun, scores).children.front().get("id"));
+        }
+    }
+    return members;
+}
+
 void add_lun_bonds(const Topology& topology, const Vm& vm, const Scores& scores,
-                   Section& constraints) {
+                   const FirstMembers& members, Section& constraints) {
     const std::string score =
         scores.vm_with_lun_infinite ? "INFINITY" : std::to_string(scores.vm_with_lun);
     for (const std::string& lun : vm.luns) {
@@ -127,15 +143,17 @@ void add_lun_bonds(const Topology& topology, const Vm& vm, const Scores& scores,
             constraints.add(path_order(host_clone_id(lun), vm_id(vm.name), "Optional"));
         }
         const std::string pair = fmt::format("{}-{}", vm_id(vm.name), lun_group_id(lun));
-        constraints.add({"rsc_colocation",
-                         {{"id", fmt::format("{}colocate-{}", constraint_prefix, pair)},
-                          {"rsc", vm_id(vm.name)},
-                          {"with-rsc", lun_group_id(lun)},
-                          {"node-attribute", std::string(site_attribute)},
-                          {"score", score},
-                          // One VM's failures must not drag the LUN and all its VMs away.
-                          {"influence", "false"}},
-                         {}});
+        const auto member = members.find(lun);
+        constraints.add(
+            {"rsc_colocation",
+             {{"id", fmt::format("{}colocate-{}", constraint_prefix, pair)},
+              {"rsc", vm_id(vm.name)},
+              {"with-rsc", member == members.end() ? lun_group_id(lun) : member->second},
+              {"node-attribute", std::string(site_attribute)},
+              {"score", score},
+              // One VM's failures must not drag the LUN and all its VMs away.
+              {"influence", "false"}},
+             {}});
         // Two orders. A VM starts only when its LUN is there, or its start would wait for a LUN
         // that Pacemaker brings up only after that start has ended; not symmetrical, so that a
         // LUN that moves or restarts leaves a running VM alone.
@@ -205,6 +223,7 @@ void add_vms(const Topology& topology, const Scores& scores, Section& resources,
              Section& constraints) {
     const auto hosts = preferred_hosts(topology);
     const auto refuges_of_vms = refuges(topology);
+    const FirstMembers members = first_members(topology, scores);
     std::unordered_map<std::string_view, const Vm*> last_of_group;
     for (std::size_t i = 0; i < topology.vms.size(); ++i) {
         const Vm& vm = topology.vms[i];
@@ -216,7 +235,7 @@ void add_vms(const Topology& topology, const Scores& scores, Section& resources,
                                            topology.policy.window));
         }
         add_hosts(vm, hosts[i], refuges_of_vms[i], scores, constraints);
-        add_lun_bonds(topology, vm, scores, constraints);
+        add_lun_bonds(topology, vm, scores, members, constraints);
         add_sequence(vm, constraints);
         if (!vm.group.empty()) {
             const Vm*& last = last_of_group[vm.group];

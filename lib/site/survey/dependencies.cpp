@@ -94,10 +94,12 @@ private:
             const Item& on = subject_.item(each.on);
             return each.bond.with_promoted && (mirror == nullptr ? on.is_mirror() : &on == mirror);
         };
-        // A clone is on several nodes, so it does not bring two others together.
+        // A clone is on several nodes, so it does not bring two others together. With a promoted
+        // instance, Pacemaker requires the same node whatever the node-attribute.
         const auto shares_node = [&](const Dependency& each) {
-            return !each.bond.order && each.bond.score == infinite_score && each.bond.by.empty() &&
-                   (subject_.item(each.on).clone.empty() || is_promotion(each));
+            return !each.bond.order && each.bond.score == infinite_score &&
+                   (is_promotion(each) ||
+                    (each.bond.by.empty() && subject_.item(each.on).clone.empty()));
         };
         const auto waits = [](const Dependency& each) {
             return orders_starts(each) && !each.bond.optional;

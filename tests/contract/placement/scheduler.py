@@ -10,6 +10,7 @@ from xml.etree import ElementTree
 CIB = Path("/tmp/cib.xml")
 TOPOLOGY = Path("/tmp/topology.json")
 STORAGE = ("rz1-a", "rz2-a")
+EMPTY_CLONES = ("twinsite-spread-", "twinsite-rank-")
 
 
 def run(*words: str) -> str:
@@ -73,11 +74,12 @@ class Cluster:
         ElementTree.SubElement(attributes, "instance_attributes", id=f"status-{number}")
         history = ElementTree.SubElement(ElementTree.SubElement(state, "lrm", id=number), "lrm_resources")
         for primitive in self.cib.iterfind("configuration//primitive"):
-            if not primitive.attrib["id"].startswith("twinsite-spread-"):
+            if not primitive.attrib["id"].startswith(EMPTY_CLONES):
                 key = "1:1:7:00000000-0000-0000-0000-000000000000"
                 ElementTree.SubElement(ElementTree.SubElement(history, "lrm_resource", primitive.attrib), "lrm_rsc_op", {
                     "id": primitive.attrib["id"] + "_last_0", "operation": "monitor", "interval": "0", "call-id": "1",
-                    "rc-code": "7", "op-status": "0", "transition-key": key, "transition-magic": f"0:7;{key}"})
+                    "rc-code": "7", "op-status": "0", "transition-key": key, "transition-magic": f"0:7;{key}",
+                    "on_node": node})
         for lun in self.topology["luns"] if node in STORAGE else ():
             self.set_attribute(node, f"master-mirror_{lun}", "10000")
 
@@ -96,7 +98,7 @@ class Cluster:
         self.cib = ElementTree.parse(CIB).getroot()
         summary, _, rest = output.partition("Transition Summary")[2].partition("Executing Cluster Transition")
         executed, _, status = rest.partition("Revised Cluster Status")
-        assert "twinsite-spread-" not in executed, executed
+        assert not any(prefix in executed for prefix in EMPTY_CLONES), executed
         self.hosts = dict(re.findall(r"\* (vm_\w+|target_\w+)\s.*Started (\S+)", status))
         return [" ".join(line.split()) for line in re.findall(r"\* (.*)", summary)]
 

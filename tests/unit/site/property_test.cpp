@@ -244,7 +244,7 @@ TEST_P(EveryTopology, has_a_number_of_constraints_linear_in_what_it_holds) {
     const std::size_t constraints =
         cib.child("configuration")->child("constraints")->children.size();
     constexpr std::size_t uplink_rule = 1;
-    EXPECT_LE(constraints, uplink_rule + 4 * topology.luns.size() + 10 * topology.vms.size() +
+    EXPECT_LE(constraints, uplink_rule + 7 * topology.luns.size() + 11 * topology.vms.size() +
                                2 * topology.nodes.size());
 }
 
