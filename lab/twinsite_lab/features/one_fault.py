@@ -157,6 +157,37 @@ def broken_grant_key(lab: Lab) -> None:
     event(lab, "broken grant key and a crashed guest", action, ["remote"])
 
 
+def full_site(lab: Lab) -> None:
+    """A LUN leaves its host for a site that has no room for its guests."""
+    node = lab.node(STORAGE_HOST)
+    memory = {each["name"]: each["memory_mib"] for each in lab.query("vm list")["vms"]}
+
+    def set_capacity(host: str, mib: int) -> None:
+        lab.output(f"crm_attribute --node {host} --utilization --name hv_memory --update {mib}")
+
+    def processes() -> list[str]:
+        return [lab.output("pgrep qemu-system; true", each) for each in lab.layout.nodes.values()]
+
+    def action() -> None:
+        hosts = [each for each in lab.layout.nodes.values() if each.site == "rz1"]
+        capacity = {each.name: int(lab.output(f"crm_attribute --node {each.name} --utilization --name hv_memory --query --quiet"))
+                    for each in hosts}
+        before = processes()
+        try:
+            for each in hosts:
+                set_capacity(each.name, sum(memory[name] for name in guests_on(each)))
+            lab.run("drbdadm detach rz2", node)
+            wait_for("the LUN to move", lambda: lab.hosts.location("target_rz2").site == "rz1", RECOVERY)
+            time.sleep(CABLE_OUTAGE)
+            require(processes() == before, "guests displaced each other")
+        finally:
+            for host, mib in capacity.items():
+                set_capacity(host, mib)
+            lab.run("drbdadm adjust rz2", node)
+
+    event(lab, "disk failure while the other site is full", action)
+
+
 def growth(lab: Lab) -> None:
     """A thick volume, which DRBD would otherwise synchronize."""
     node = lab.node(STORAGE_HOST)
@@ -244,4 +275,4 @@ def stop(lab: Lab) -> None:
 
 
 STEPS = (guests, defaults, storage_host_cables, compute_host_cables, short_outage, guest_uplinks, switch_reboot, broken_grant_key,
-         growth, switchover, cold_start, stop)
+         full_site, growth, switchover, cold_start, stop)
