@@ -377,6 +377,36 @@
           <nvpair id="vm_cyan-utilization-hv_memory.twinsite" name="hv_memory" value="16384"/>
         </utilization>
       </primitive>
+      <clone id="twinsite-rank-online-clone">
+        <primitive id="twinsite-rank-online" class="ocf" provider="pacemaker" type="Dummy">
+          <operations>
+            <op id="twinsite-rank-online-monitor-interval-10s" name="monitor" interval="10s" timeout="20s"/>
+          </operations>
+        </primitive>
+        <meta_attributes id="twinsite-rank-online-clone-meta_attributes">
+          <nvpair id="twinsite-rank-online-clone-meta_attributes-clone-max" name="clone-max" value="0"/>
+        </meta_attributes>
+      </clone>
+      <clone id="twinsite-rank-lun_red-clone">
+        <primitive id="twinsite-rank-lun_red" class="ocf" provider="pacemaker" type="Dummy">
+          <operations>
+            <op id="twinsite-rank-lun_red-monitor-interval-10s" name="monitor" interval="10s" timeout="20s"/>
+          </operations>
+        </primitive>
+        <meta_attributes id="twinsite-rank-lun_red-clone-meta_attributes">
+          <nvpair id="twinsite-rank-lun_red-clone-meta_attributes-clone-max" name="clone-max" value="0"/>
+        </meta_attributes>
+      </clone>
+      <clone id="twinsite-rank-lun_blue-clone">
+        <primitive id="twinsite-rank-lun_blue" class="ocf" provider="pacemaker" type="Dummy">
+          <operations>
+            <op id="twinsite-rank-lun_blue-monitor-interval-10s" name="monitor" interval="10s" timeout="20s"/>
+          </operations>
+        </primitive>
+        <meta_attributes id="twinsite-rank-lun_blue-clone-meta_attributes">
+          <nvpair id="twinsite-rank-lun_blue-clone-meta_attributes-clone-max" name="clone-max" value="0"/>
+        </meta_attributes>
+      </clone>
     </resources>
     <constraints>
       <rsc_location id="twinsite-not-on-victim-fence_rz1-a" rsc="fence_rz1-a" node="rz1-a" score="-INFINITY"/>
@@ -394,7 +424,13 @@
           <expression id="twinsite-home-mirror_red-clone-rule-expr" attribute="site" operation="eq" value="rz1"/>
         </rule>
       </rsc_location>
-      <rsc_colocation id="twinsite-colocate-lun_red" rsc="lun_red" with-rsc="mirror_red-clone" with-rsc-role="Promoted" score="INFINITY"/>
+      <rsc_location id="twinsite-storage-only-lun_red" rsc="lun_red">
+        <rule id="twinsite-storage-only-lun_red-rule" boolean-op="and" score="-INFINITY">
+          <expression id="twinsite-storage-only-lun_red-rule-expr" attribute="#uname" operation="ne" value="rz1-a"/>
+          <expression id="twinsite-storage-only-lun_red-rule-expr-1" attribute="#uname" operation="ne" value="rz2-a"/>
+        </rule>
+      </rsc_location>
+      <rsc_colocation id="twinsite-colocate-lun_red" rsc="lun_red" with-rsc="mirror_red-clone" with-rsc-role="Promoted" score="INFINITY" node-attribute="site"/>
       <rsc_order id="twinsite-order-lun_red" first="mirror_red-clone" first-action="promote" then="lun_red" then-action="start" kind="Mandatory"/>
       <rsc_location id="twinsite-replicas-mirror_blue-clone" rsc="mirror_blue-clone">
         <rule id="twinsite-replicas-mirror_blue-clone-rule" boolean-op="and" score="-INFINITY">
@@ -407,7 +443,13 @@
           <expression id="twinsite-home-mirror_blue-clone-rule-expr" attribute="site" operation="eq" value="rz2"/>
         </rule>
       </rsc_location>
-      <rsc_colocation id="twinsite-colocate-lun_blue" rsc="lun_blue" with-rsc="mirror_blue-clone" with-rsc-role="Promoted" score="INFINITY"/>
+      <rsc_location id="twinsite-storage-only-lun_blue" rsc="lun_blue">
+        <rule id="twinsite-storage-only-lun_blue-rule" boolean-op="and" score="-INFINITY">
+          <expression id="twinsite-storage-only-lun_blue-rule-expr" attribute="#uname" operation="ne" value="rz1-a"/>
+          <expression id="twinsite-storage-only-lun_blue-rule-expr-1" attribute="#uname" operation="ne" value="rz2-a"/>
+        </rule>
+      </rsc_location>
+      <rsc_colocation id="twinsite-colocate-lun_blue" rsc="lun_blue" with-rsc="mirror_blue-clone" with-rsc-role="Promoted" score="INFINITY" node-attribute="site"/>
       <rsc_order id="twinsite-order-lun_blue" first="mirror_blue-clone" first-action="promote" then="lun_blue" then-action="start" kind="Mandatory"/>
       <rsc_location id="twinsite-home-vm_rot" rsc="vm_rot">
         <rule id="twinsite-home-vm_rot-rule" score="100">
@@ -416,7 +458,7 @@
       </rsc_location>
       <rsc_location id="twinsite-host-vm_rot" rsc="vm_rot" node="rz1-a" score="20"/>
       <rsc_location id="twinsite-refuge-away-vm_rot" rsc="vm_rot" node="rz2-b" score="1"/>
-      <rsc_colocation id="twinsite-colocate-vm_rot-lun_red" rsc="vm_rot" with-rsc="lun_red" node-attribute="site" score="500" influence="false"/>
+      <rsc_colocation id="twinsite-colocate-vm_rot-lun_red" rsc="vm_rot" with-rsc="address_red" node-attribute="site" score="500" influence="false"/>
       <rsc_order id="twinsite-start-vm_rot-lun_red" first="lun_red" then="vm_rot" kind="Mandatory" symmetrical="false"/>
       <rsc_order id="twinsite-stop-vm_rot-lun_red" first="vm_rot" first-action="stop" then="lun_red" then-action="stop" kind="Optional" symmetrical="false"/>
       <rsc_location id="twinsite-home-vm_rosa" rsc="vm_rosa">
@@ -426,7 +468,7 @@
       </rsc_location>
       <rsc_location id="twinsite-host-vm_rosa" rsc="vm_rosa" node="rz1-b" score="20"/>
       <rsc_location id="twinsite-refuge-away-vm_rosa" rsc="vm_rosa" node="rz2-a" score="1"/>
-      <rsc_colocation id="twinsite-colocate-vm_rosa-lun_red" rsc="vm_rosa" with-rsc="lun_red" node-attribute="site" score="500" influence="false"/>
+      <rsc_colocation id="twinsite-colocate-vm_rosa-lun_red" rsc="vm_rosa" with-rsc="address_red" node-attribute="site" score="500" influence="false"/>
       <rsc_order id="twinsite-start-vm_rosa-lun_red" first="lun_red" then="vm_rosa" kind="Mandatory" symmetrical="false"/>
       <rsc_order id="twinsite-stop-vm_rosa-lun_red" first="vm_rosa" first-action="stop" then="lun_red" then-action="stop" kind="Optional" symmetrical="false"/>
       <rsc_location id="twinsite-home-vm_blau" rsc="vm_blau">
@@ -436,7 +478,7 @@
       </rsc_location>
       <rsc_location id="twinsite-host-vm_blau" rsc="vm_blau" node="rz2-a" score="20"/>
       <rsc_location id="twinsite-refuge-away-vm_blau" rsc="vm_blau" node="rz1-b" score="1"/>
-      <rsc_colocation id="twinsite-colocate-vm_blau-lun_blue" rsc="vm_blau" with-rsc="lun_blue" node-attribute="site" score="500" influence="false"/>
+      <rsc_colocation id="twinsite-colocate-vm_blau-lun_blue" rsc="vm_blau" with-rsc="address_blue" node-attribute="site" score="500" influence="false"/>
       <rsc_order id="twinsite-start-vm_blau-lun_blue" first="lun_blue" then="vm_blau" kind="Mandatory" symmetrical="false"/>
       <rsc_order id="twinsite-stop-vm_blau-lun_blue" first="vm_blau" first-action="stop" then="lun_blue" then-action="stop" kind="Optional" symmetrical="false"/>
       <rsc_location id="twinsite-home-vm_cyan" rsc="vm_cyan">
@@ -446,7 +488,7 @@
       </rsc_location>
       <rsc_location id="twinsite-host-vm_cyan" rsc="vm_cyan" node="rz2-b" score="20"/>
       <rsc_location id="twinsite-refuge-away-vm_cyan" rsc="vm_cyan" node="rz1-a" score="1"/>
-      <rsc_colocation id="twinsite-colocate-vm_cyan-lun_blue" rsc="vm_cyan" with-rsc="lun_blue" node-attribute="site" score="500" influence="false"/>
+      <rsc_colocation id="twinsite-colocate-vm_cyan-lun_blue" rsc="vm_cyan" with-rsc="address_blue" node-attribute="site" score="500" influence="false"/>
       <rsc_order id="twinsite-start-vm_cyan-lun_blue" first="lun_blue" then="vm_cyan" kind="Mandatory" symmetrical="false"/>
       <rsc_order id="twinsite-stop-vm_cyan-lun_blue" first="vm_cyan" first-action="stop" then="lun_blue" then-action="stop" kind="Optional" symmetrical="false"/>
       <rsc_location id="twinsite-yield-rz1-a" rsc-pattern="^(vm_rot)$">
@@ -511,6 +553,30 @@
           <expression id="twinsite-readiness-uplink.expr" attribute="twinsite-uplink" operation="ne" value="lost"/>
         </rule>
       </rsc_location>
+      <rsc_colocation id="twinsite-rank-lun_red.online" rsc="twinsite-rank-lun_red-clone" with-rsc="twinsite-rank-online-clone" with-rsc-role="Promoted" score="999999"/>
+      <rsc_location id="twinsite-rank-lun_red.site" rsc="twinsite-rank-lun_red-clone">
+        <rule id="twinsite-rank-lun_red.rule" score="-500" boolean-op="or">
+          <expression id="twinsite-rank-lun_red.0" attribute="master-mirror_red" operation="not_defined"/>
+          <expression id="twinsite-rank-lun_red.1" attribute="master-mirror_red" operation="lt" value="10000"/>
+          <expression id="twinsite-rank-lun_red.2" attribute="mirror-failback-red" operation="defined"/>
+          <expression id="twinsite-rank-lun_red.3" attribute="fail-count-address_red#start_0" operation="defined"/>
+          <expression id="twinsite-rank-lun_red.4" attribute="fail-count-target_red#start_0" operation="defined"/>
+        </rule>
+      </rsc_location>
+      <rsc_colocation id="twinsite-rank-vm_rot" rsc="vm_rot" with-rsc="twinsite-rank-lun_red-clone" with-rsc-role="Promoted" score="999999" node-attribute="site"/>
+      <rsc_colocation id="twinsite-rank-vm_rosa" rsc="vm_rosa" with-rsc="twinsite-rank-lun_red-clone" with-rsc-role="Promoted" score="999999" node-attribute="site"/>
+      <rsc_colocation id="twinsite-rank-lun_blue.online" rsc="twinsite-rank-lun_blue-clone" with-rsc="twinsite-rank-online-clone" with-rsc-role="Promoted" score="999999"/>
+      <rsc_location id="twinsite-rank-lun_blue.site" rsc="twinsite-rank-lun_blue-clone">
+        <rule id="twinsite-rank-lun_blue.rule" score="-500" boolean-op="or">
+          <expression id="twinsite-rank-lun_blue.0" attribute="master-mirror_blue" operation="not_defined"/>
+          <expression id="twinsite-rank-lun_blue.1" attribute="master-mirror_blue" operation="lt" value="10000"/>
+          <expression id="twinsite-rank-lun_blue.2" attribute="mirror-failback-blue" operation="defined"/>
+          <expression id="twinsite-rank-lun_blue.3" attribute="fail-count-address_blue#start_0" operation="defined"/>
+          <expression id="twinsite-rank-lun_blue.4" attribute="fail-count-target_blue#start_0" operation="defined"/>
+        </rule>
+      </rsc_location>
+      <rsc_colocation id="twinsite-rank-vm_blau" rsc="vm_blau" with-rsc="twinsite-rank-lun_blue-clone" with-rsc-role="Promoted" score="999999" node-attribute="site"/>
+      <rsc_colocation id="twinsite-rank-vm_cyan" rsc="vm_cyan" with-rsc="twinsite-rank-lun_blue-clone" with-rsc-role="Promoted" score="999999" node-attribute="site"/>
     </constraints>
     <tags>
       <tag id="twinsite">
@@ -526,6 +592,9 @@
         <obj_ref id="vm_rosa"/>
         <obj_ref id="vm_blau"/>
         <obj_ref id="vm_cyan"/>
+        <obj_ref id="twinsite-rank-online-clone"/>
+        <obj_ref id="twinsite-rank-lun_red-clone"/>
+        <obj_ref id="twinsite-rank-lun_blue-clone"/>
       </tag>
     </tags>
   </configuration>
