@@ -57,8 +57,9 @@ def export(lab: Lab) -> None:
     lun.EXPORT.write_text(lab.output(f"{command} --json"))
     require(lab.output(f"cat {lun.exported()['chap_secret_file']}") not in shown, "the CHAP password was printed")
     lab.hosts.settle()
-    for portal in lun.exported()["portals"]:
-        require("Authentication failure" in inquire_without_chap(lab, portal), f"{portal} does not require CHAP")
+    # The standby node copies the ACLs every three seconds, and refuses the initiator's name until then.
+    wait_for("every portal to require CHAP",
+             lambda: all("Authentication failure" in inquire_without_chap(lab, each) for each in lun.exported()["portals"]), 10)
 
 
 def volume_url(portal: str) -> str:
