@@ -121,33 +121,42 @@ Xml tiebreaker_unpromoted(const Lun& lun) {
     return constraint;
 }
 
-/// With one replica per site and a ban from all other nodes, the same site means the same node. A
-/// colocation by node would rank the VMs on storage hosts above all others (decision 0010).
-void add_colocation_with_primary(const Topology& topology, const Lun& lun, Section& constraints) {
-    const std::string group = lun_group_id(lun.name);
-    Xml colocation{"rsc_colocation",
-                   {{"id", fmt::format("{}colocate-{}", constraint_prefix, group)},
-                    {"rsc", group},
-                    {"with-rsc", mirror_clone_id(lun.name)},
-                    {"with-rsc-role", "Promoted"},
-                    {"score", "INFINITY"}},
-                   {}};
-    std::vector<std::string> nodes;
+bool has_one_replica_per_site(const Topology& topology, const Lun& lun) {
     std::set<std::string_view> sites;
     for (const Replica& replica : lun.replicas()) {
-        nodes.push_back(replica.node);
         if (const Node* node = topology.node(replica.node)) {
             sites.insert(node->site);
         }
     }
-    if (sites.size() == nodes.size()) {
-        colocation.set("node-attribute", site_attribute);
+    return sites.size() == lun.replicas().size();
+}
+
+void add_colocation_with_primary(const Topology& topology, const Lun& lun, Section& constraints) {
+    const std::string group = lun_group_id(lun.name);
+    if (has_one_replica_per_site(topology, lun)) {
+        std::vector<std::string> nodes = lun.members();
+        std::erase(nodes, lun.mirror.tiebreaker);
         constraints.add(only_on(std::string(storage_only_prefix) + group, group, nodes));
     }
-    constraints.add(std::move(colocation));
+    constraints.add(
+        by_site_if_possible(topology, lun,
+                            {"rsc_colocation",
+                             {{"id", fmt::format("{}colocate-{}", constraint_prefix, group)},
+                              {"rsc", group},
+                              {"with-rsc", mirror_clone_id(lun.name)},
+                              {"with-rsc-role", "Promoted"},
+                              {"score", "INFINITY"}},
+                             {}}));
 }
 
 } // namespace
+
+Xml by_site_if_possible(const Topology& topology, const Lun& lun, Xml colocation) {
+    if (has_one_replica_per_site(topology, lun)) {
+        colocation.set("node-attribute", site_attribute);
+    }
+    return colocation;
+}
 
 Pairs member_meta(int stickiness) {
     return {{"resource-stickiness", std::to_string(stickiness)},

@@ -86,6 +86,9 @@ void add_remote_nodes(const Topology& topology, const Scores& scores, Section& r
                       Section& constraints);
 void add_lun(const Topology& topology, const Lun& lun, const Scores& scores, Section& resources,
              Section& constraints);
+/// For two resources that run only on LUN's replicas. With one replica per site, the same site is
+/// the same node, and does not rank the VMs on storage hosts above all others (decision 0010).
+Xml by_site_if_possible(const Topology& topology, const Lun& lun, Xml colocation);
 /// "" without grants, and for the default port.
 std::string custom_grant_port(const Lun& lun);
 void add_vms(const Topology& topology, const Scores& scores, Section& resources,

@@ -82,7 +82,7 @@ class Faults(unittest.TestCase):
         return {name for name, vm in cluster.topology["vms"].items()
                 if vm["host"] == host or (host.endswith("-a") and vm["home"] == host[:3])}
 
-    def try_faults(self, bystanders_stay: bool = True, rules: bool = False, **policy: object) -> None:
+    def try_faults(self, bystanders_stay: bool = True, rules: bool = False, multipath: bool = False, **policy: object) -> None:
         faults = (self.host_fails, self.standby, self.disk_fails_and_resyncs, self.drain_that_keeps_the_mirrors,
                   self.target_fails)
         for seed in SEEDS:
@@ -95,6 +95,9 @@ class Faults(unittest.TestCase):
                     topology["anti_affinity"] = {**topology.get("anti_affinity", {}), site: {"vms": [names[0], names[-1]]}}
                     for name in names[1:-1:2]:
                         topology["vms"][name]["group"] = site
+                for number, lun in enumerate(topology["luns"].values() if multipath else ()):
+                    del lun["address"]
+                    lun["target"]["portals"] = [{"rz1-a": f"10.1.{number}.1", "rz2-a": f"10.2.{number}.1"}]
                 cluster = at_rest(topology)
                 before = cluster.vms()
                 affected = fault(cluster, chance.choice(list(topology["nodes"])))
@@ -107,6 +110,10 @@ class Faults(unittest.TestCase):
 
     def test_without_overflow(self) -> None:
         self.try_faults(overflow=False)
+
+    def test_with_multipath(self) -> None:
+        self.try_faults(multipath=True)
+        self.try_faults(multipath=True, overflow=False)
 
     def test_if_vms_do_not_follow_their_luns(self) -> None:
         self.try_faults(vm_follows_lun=False)

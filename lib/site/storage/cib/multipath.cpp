@@ -84,11 +84,12 @@ void add_path_clones(const Topology& topology, const Lun& lun, const Scores& sco
     // The standby target reads the size of the local DRBD device.
     constraints.add(path_order(mirror, portals, "Mandatory"));
     constraints.add(path_order(portals, group, "Mandatory"));
-    constraints.add(colocation_with_portals(group, lun, "INFINITY"));
+    constraints.add(
+        by_site_if_possible(topology, lun, colocation_with_portals(group, lun, "INFINITY")));
     // At INFINITY, Pacemaker would also stop the unpromoted replica on a node without portals.
     Xml promotion = colocation_with_portals(mirror, lun, std::to_string(scores.lun_with_portals));
     promotion.set("rsc-role", "Promoted");
-    constraints.add(std::move(promotion));
+    constraints.add(by_site_if_possible(topology, lun, std::move(promotion)));
     constraints.add(unscored_unpromoted(lun));
     add_host_clone(topology, initiator_resource(lun), resources, constraints);
 }
