@@ -92,6 +92,8 @@ def return_home(lab: Lab) -> None:
     wait_for(f"the LUN and its guest to run in {HOME}", lambda: active_node(lab).site == guest_host(lab).site == HOME, RECOVERY)
     lab.hosts.settle()
     if guest_host(lab).name != HOST:
+        unready = f"./node_attributes/node[@name='{HOST}']/attribute[@name='twinsite-readiness'][@value='unready']"
+        wait_for(f"{HOST} to notice that its paths are back", lambda: not lab.hosts.status().findall(unready), 90)
         lab.run(f"twinsite vm migrate {GUEST} --to {HOST} --yes --wait 120")
     wait_for_paths(lab)
 
