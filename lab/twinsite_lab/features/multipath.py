@@ -58,8 +58,12 @@ def export(lab: Lab) -> None:
     require(lab.output(f"cat {lun.exported()['chap_secret_file']}") not in shown, "the CHAP password was printed")
     lab.hosts.settle()
     # The standby node copies the ACLs every three seconds, and refuses the initiator's name until then.
-    wait_for("every portal to require CHAP",
-             lambda: all("Authentication failure" in inquire_without_chap(lab, each) for each in lun.exported()["portals"]), 10)
+    # wait_for() would retry after a login that succeeded.
+    deadline = time.monotonic() + 10
+    for portal in lun.exported()["portals"]:
+        while "Authentication failure" not in inquire_without_chap(lab, portal):
+            require(time.monotonic() < deadline, f"{portal} does not require CHAP")
+            time.sleep(1)
 
 
 def volume_url(portal: str) -> str:
