@@ -146,6 +146,18 @@ class Examples(unittest.TestCase):
         cluster.rest("--node-fail=rz1-a")
         self.assertIn("rz1a0", cluster.vms())
 
+    def test_banning_the_group_of_a_lun_displaces_no_vm_of_the_other_site(self) -> None:
+        cluster = at_rest(filled(2, {"rz1-a": [2, 2], "rz1-b": [2, 2], "rz2-a": [2, 2], "rz2-b": [2]}))
+        before = cluster.vms()
+        cluster.add_constraint('<rsc_location id="cli-ban-lun_rz1-on-rz1-a" rsc="lun_rz1" role="Started" node="rz1-a" '
+                               'score="-INFINITY"/>')
+        cluster.rest()
+        self.assertEqual(cluster.hosts["target_rz1"], "rz2-a")
+        self.assertEqual(cluster.vms().keys(), before.keys())
+        self.assertEqual([(vm[:3], host) for vm, host in cluster.vms().items() if host[:3] != vm[:3]], [("rz1", "rz2-b")])
+        self.assertEqual({vm: host for vm, host in cluster.vms().items() if vm.startswith("rz2")},
+                         {vm: host for vm, host in before.items() if vm.startswith("rz2")})
+
     def test_the_ranking_changes_no_score(self) -> None:
         def scores(cib: ElementTree.Element) -> set[str]:
             CIB.write_bytes(ElementTree.tostring(cib))
