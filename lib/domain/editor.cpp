@@ -77,6 +77,7 @@ void add_login(Xml& disk, const std::string& user, const std::string& usage) {
 }
 
 void remove_login(Xml& disk) {
+    erase_parts(disk, {"auth"});
     erase_parts(disk.ensure("source"), {"auth"});
 }
 

@@ -25,7 +25,6 @@ void add_slice(site::Xml& disk, std::int64_t bytes);
 void set_initiator(site::Xml& disk, const std::string& name);
 /// USAGE names the libvirt secret with the password.
 void add_login(site::Xml& disk, const std::string& user, const std::string& usage);
-/// Only one within the <source>.
 void remove_login(site::Xml& disk);
 
 /// For a disk whose contents are plain guest data: removes its backing chain and its encryption.

@@ -57,6 +57,9 @@ std::optional<DiskMove> disk_move_in(const std::string& vm, Values mark);
 Xml* disk_called(Xml& domain, std::string_view device);
 /// DISK as it is after MOVE, to VOLUME. The guest sees no difference.
 Xml moved_disk(Xml disk, const DiskMove& move, const Lun& lun, const Volume& volume);
+/// Also keeps the default initiator name of DOMAIN, if LUN admits it.
+Xml moved_disk(Xml disk, const DiskMove& move, const Lun& lun, const Volume& volume,
+               const Xml& domain);
 
 /// The guest, on the host of the move.
 enum class Guest { on_old_disk, on_new_disk, gone };

@@ -133,10 +133,19 @@ def clone(lab: Lab) -> None:
     expect(lab, (uefi, tpm))
 
 
+def move_stopped_disk(lab: Lab) -> None:
+    """Each LUN has its own CHAP user, which is not tried before the next start."""
+    written = increment(lab)
+    lab.run("twinsite vm stop efi --yes")
+    lab.run("twinsite move disk efi --to rz2/efi --yes")
+    lab.run("twinsite vm start efi --yes")
+    expect(lab, written)
+
+
 def stop(lab: Lab) -> None:
     lab.run("twinsite vm stop efi --yes")
     for node in lab.layout.nodes.values():
         require("twinsite-firmware-state" not in lab.output("cat /proc/mounts", node), f"{node.name} still has the state")
 
 
-STEPS = (create, deploy, migrate, power_cut, move_disk, restore, damage, clone, stop)
+STEPS = (create, deploy, migrate, power_cut, move_disk, restore, damage, clone, move_stopped_disk, stop)

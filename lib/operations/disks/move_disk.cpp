@@ -22,6 +22,7 @@
 #include <twinsite/operations/names.hpp>
 #include <twinsite/operations/prediction.hpp>
 #include <twinsite/operations/provision.hpp>
+#include <twinsite/site/domain_edit.hpp>
 #include <twinsite/site/firmware_state.hpp>
 #include <twinsite/site/marks.hpp>
 
@@ -213,17 +214,18 @@ private:
         return steps;
     }
 
-    /// A disk that becomes a network disk needs the CHAP password of its new LUN in libvirt.
+    /// The disk may be the first that needs the CHAP password of its new LUN in libvirt.
     Plan plan_login(const std::string& device, const std::string& to) const {
         const site::Lun* lun = lun_of(topology_, to);
-        site::Xml moved = domain_;
-        site::Xml* disk = site::disk_called(moved, device);
+        site::Xml domain = domain_;
+        const site::Xml* disk = site::disk_called(domain, device);
         if (lun == nullptr || !site::capabilities_of(*lun).iscsi || disk == nullptr ||
-            disk->get("type") == "network") {
+            site::uses_chap_secret(domain_, *lun)) {
             return {};
         }
-        *disk = site::moved_disk(*disk, {}, *lun, lun->volumes.front());
-        return plan_chap_secrets(env_, topology_, {{*vm_, moved}});
+        site::Xml alone;
+        alone.ensure("devices").add(site::moved_disk(*disk, {}, *lun, lun->volumes.front()));
+        return plan_chap_secrets(env_, topology_, {{*vm_, alone}});
     }
 
     Status read_files() {
@@ -375,13 +377,8 @@ private:
     Status copy_and_switch(const site::DiskMove& plan, const NamedDisk& to, BlockCopy& copy,
                            Session& guard, std::optional<Session>& standby) {
         const std::string& device = plan.device;
-        site::Xml disk =
-            site::moved_disk(*site::disk_called(domain_, device), plan, *to.lun, *to.volume);
-        if (site::disk_called(domain_, device)->get("type") != "network") {
-            site::Xml alone; // it may be the first disk that needs its LUN's password
-            alone.ensure("devices").add(disk);
-            TRY(run_steps(env_, plan_chap_secrets(env_, topology_, {{*vm_, alone}})));
-        }
+        site::Xml disk = site::moved_disk(*site::disk_called(domain_, device), plan, *to.lun,
+                                          *to.volume, domain_);
         Session host = TRY(session_for_move(env_, plan.host, name_));
         TRY(driver_of(to.lun).log_in(host, domain_, to));
         const std::string initiator = TRY(driver_of(to.lun).grant_to(env_, domain_, to));

@@ -98,7 +98,7 @@ Status record_in_domain(const Environment& env, const site::Topology& topology, 
     if (disk == nullptr) {
         return fail(ErrorKind::conflict, fmt::format("{} has no disk {}", vm.config, move.device));
     }
-    *disk = site::moved_disk(*disk, move, *to.lun, *to.volume);
+    *disk = site::moved_disk(*disk, move, *to.lun, *to.volume, domain);
     TRY(replace_file(vm.config + ".before-move", *before, 0600)); // it has the comments
     return record_in_file(env, vm.config, site::to_text(domain));
 }

@@ -39,11 +39,17 @@ Status check_uncached(const Vm& vm, const Xml& domain, const std::string& device
     return {};
 }
 
-Xml with_target_login(Xml disk, const std::string& vm, const Lun& lun) {
+/// DISK comes from another LUN. An admin's own login stays only if LUN has no known password.
+Xml with_target_login(Xml disk, const std::string& vm, const std::string& uuid, const Lun& lun) {
+    if (!lun.target.chap_secret_file.empty() ||
+        source_of(disk).secret.starts_with(chap_secret_usage({}))) {
+        domain::remove_login(disk);
+    }
     Topology only;
     only.luns = {lun};
     Xml domain{"domain", {}, {}};
     domain.ensure("name").text = vm;
+    domain.ensure("uuid").text = uuid;
     domain.ensure("devices").add(std::move(disk));
     add_target_logins(domain, only);
     return devices_of(domain).front();
@@ -189,15 +195,21 @@ Xml* disk_called(Xml& domain, std::string_view device) {
 }
 
 Xml moved_disk(Xml disk, const DiskMove& move, const Lun& lun, const Volume& volume) {
+    return moved_disk(std::move(disk), move, lun, volume, {});
+}
+
+Xml moved_disk(Xml disk, const DiskMove& move, const Lun& lun, const Volume& volume,
+               const Xml& domain) {
     if (capabilities_of(lun).image_files) {
         set_image_source(disk, lun, move.to.substr(move.to.find('/') + 1));
         return disk;
     }
     disk.ensure("driver").set("type", "raw");
-    const bool had_login = disk.get("type") == "network";
+    const Source old = source_of(disk);
     set_source(disk, lun, volume);
-    if (!had_login) {
-        disk = with_target_login(std::move(disk), move.vm, lun);
+    if (!old.is_iscsi() || old.iqn() != lun.target.iqn) {
+        disk =
+            with_target_login(std::move(disk), move.vm, child_or_empty(domain, "uuid").text, lun);
     }
     if (move.slice > 0) {
         domain::add_slice(disk, move.slice);

@@ -1,6 +1,8 @@
 #include "tests/support/topologies.hpp"
 
 #include <twinsite/base/vm_conventions.hpp>
+#include <twinsite/domain/editor.hpp>
+#include <twinsite/domain/source.hpp>
 #include <twinsite/site/addition.hpp>
 #include <twinsite/site/disk_move.hpp>
 #include <twinsite/site/marks.hpp>
@@ -67,6 +69,65 @@ TEST_F(MovedDisk, looks_the_same_to_its_guest) {
     disk = moved_disk(disk, move, blue, blue.volumes[0]);
     EXPECT_EQ(disk.ensure("serial").text, "42");
     EXPECT_EQ(choose_disk(topology, domain, "blue").value().bytes, 4096);
+}
+
+class MovedLogin : public MovedDisk {
+protected:
+    static Lun with_chap(Lun lun) {
+        lun.target.chap_user = lun.name;
+        lun.target.chap_secret_file = "/etc/chap";
+        return lun;
+    }
+    /// Of vda, as "USER SECRET".
+    [[nodiscard]] std::string login_on(const Lun& lun) const {
+        const auto source = domain::source_of(moved_disk(disk, {}, lun, lun.volumes.back()));
+        return source.authenticated ? source.user + " " + source.secret : "none";
+    }
+
+    Xml& disk = *disk_called(domain, "vda");
+};
+
+TEST_F(MovedLogin, is_that_of_the_new_lun) {
+    EXPECT_EQ(login_on(with_chap(blue)), "blue twinsite-blue");
+    domain::add_login(disk, "red", "twinsite-red");
+    EXPECT_EQ(login_on(with_chap(blue)), "blue twinsite-blue");
+    EXPECT_EQ(login_on(with_chap(red)), "red twinsite-red");
+    EXPECT_EQ(login_on(blue), "none");
+}
+
+TEST_F(MovedLogin, of_the_admin_stays_unless_another_lun_has_a_password_of_its_own) {
+    domain::add_login(disk, "hosts", "san");
+    for (const bool within_source : {true, false}) {
+        SCOPED_TRACE(within_source);
+        if (!within_source) {
+            const Xml login = disk.ensure("source").ensure("auth");
+            domain::remove_login(disk);
+            disk.add(login);
+        }
+        EXPECT_EQ(login_on(with_chap(red)), "hosts san");
+        EXPECT_EQ(login_on(blue), "hosts san");
+        EXPECT_EQ(login_on(with_chap(blue)), "blue twinsite-blue");
+        const Xml moved = moved_disk(disk, {}, with_chap(blue), blue.volumes[0]);
+        EXPECT_EQ(moved.child("auth"), nullptr);
+    }
+}
+
+TEST_F(MovedLogin, has_an_initiator_name_that_the_new_lun_admits) {
+    Lun lun = blue;
+    lun.target.initiators = {"iqn.2026-11.com.example:db", "iqn.2026-11.com.example:rot"};
+    const auto initiator = [&] {
+        return domain::source_of(moved_disk(disk, to(blue).value(), lun, lun.volumes[0])).initiator;
+    };
+    EXPECT_EQ(initiator(), "iqn.2026-11.com.example:rot");
+    domain::set_initiator(disk, "iqn.2026-11.com.example:db");
+    EXPECT_EQ(initiator(), "iqn.2026-11.com.example:db");
+}
+
+TEST_F(MovedLogin, keeps_the_default_initiator_name_if_the_new_lun_admits_it) {
+    Lun lun = blue;
+    lun.target.initiators = {"iqn.2026-11.com.example:db", "iqn.2008-11.org.linux-kvm:42"};
+    domain.ensure("uuid").text = "42";
+    EXPECT_EQ(domain::source_of(moved_disk(disk, {}, lun, lun.volumes[0], domain)).initiator, "");
 }
 
 TEST_F(MovedDisk, counts_once_its_guest_may_have_written_to_it) {

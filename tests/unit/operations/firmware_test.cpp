@@ -204,8 +204,7 @@ TEST(FirmwareVolumes, a_clone_gets_the_variables_but_not_the_tpm) {
     EXPECT_EQ(hosts.stored(firmware::Part::tpm), "");
 }
 
-TEST(FirmwareVolumes, it_follows_the_disk_to_the_other_site) {
-    FirmwareHosts hosts;
+void add_lun_in_other_site(FirmwareHosts& hosts) {
     const Edit blue = setting({"luns", "blue"}, R"({"home": "s2", "mirror": {"port": 7790},
         "target": {"iqn": "iqn.2026-11.com.example:blue"},
         "address": {"ip": "192.0.2.102", "prefix": 24},
@@ -216,6 +215,11 @@ TEST(FirmwareVolumes, it_follows_the_disk_to_the_other_site) {
     hosts.cluster.state.resources["mirror_blue"].running = {{"h1", true}, {"h2", false}};
     std::ofstream(hosts.env.root / "3") << std::string(4 << 20, '\0'); // blue/web
     create_symlink(hosts.env.root / "3", hosts.env.root / "b");        // its replicas
+}
+
+TEST(FirmwareVolumes, it_follows_the_disk_to_the_other_site) {
+    FirmwareHosts hosts;
+    add_lun_in_other_site(hosts);
     hosts.start_uefi_guest();
     EXPECT_THAT(plan(hosts.env, MoveDiskRequest{"web", "blue"}).value().summary,
                 HasSubstr("remains on red/v0 and red/v1"));
@@ -225,6 +229,26 @@ TEST(FirmwareVolumes, it_follows_the_disk_to_the_other_site) {
     const site::Vm web = load_topology(hosts.env).value().vms.at(0);
     EXPECT_EQ(web.disks(), split("blue/web blue/web-firmware"));
     EXPECT_EQ(web.home, "s2");
+}
+
+TEST(FirmwareVolumes, both_moved_volumes_log_in_with_the_password_of_their_new_lun) {
+    FirmwareHosts hosts;
+    add_lun_in_other_site(hosts);
+    hosts.start_uefi_guest();
+    hosts.put("h1", "/etc/chap", "a-secret-of-16-b\n");
+    const Edit chap = setting({"luns", "blue", "target", "chap_secret_file"},
+                              '"' + hosts.on("h1", "/etc/chap").string() + '"');
+    hosts.put("h1", hosts.env.topology_file, chap(read_topology_text(hosts.env).value()).value());
+    ASSERT_FALSE(hosts.execute(make_operation("deploy", DeployRequest())).error);
+    const Outcome moved = hosts.execute(make_operation("move", MoveDiskRequest{"web", "blue"}));
+    EXPECT_EQ(moved.error.value_or(Error()).message, "");
+    EXPECT_THAT(hosts.reporter.text, HasSubstr("store the CHAP password of blue in libvirt"));
+    site::Xml domain = hosts.domain_of("web");
+    for (const char* device : {"vda", "firmware"}) {
+        EXPECT_EQ(
+            site::disk_called(domain, device)->ensure("source").ensure("auth").get("username"),
+            "blue");
+    }
 }
 
 TEST(FirmwareVolumes, a_move_that_fails_anywhere_leaves_the_guest_on_the_recorded_volume) {
