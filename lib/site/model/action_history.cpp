@@ -108,9 +108,18 @@ bool is_migration_source(const std::vector<RecordedAction>& all) {
     });
 }
 
+/// The scheduler infers nothing from these while they are pending, and may have no earlier result:
+/// a stop replaces the record of the start, and a migration's source can be cleaned up.
+bool implies_active(const RecordedAction& action) {
+    return action.pending() && (action.name == "stop" || action.name == "migrate_from");
+}
+
 void add_node_history(ResourceState& resource, std::string_view node, const Xml& history) {
     const std::vector<RecordedAction> all(history.children.begin(), history.children.end());
     resource.migrating = resource.migrating || is_migration_source(all);
+    if (resource.running.empty() && std::ranges::any_of(all, implies_active)) {
+        resource.running = {{std::string(node)}};
+    }
     const RecordedAction* last = nullptr;
     for (const RecordedAction& action : all) {
         if (action.failed() && (last == nullptr || action.call > last->call)) {

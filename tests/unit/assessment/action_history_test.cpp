@@ -68,5 +68,17 @@ TEST(ActionHistory, a_migration_ends_with_the_stop_on_its_source) {
     EXPECT_FALSE(with_history({recorded("last_0", "stop", 0, 8, 0), sent}).migrating);
 }
 
+TEST(ActionHistory, a_resource_is_active_while_it_arrives_or_stops) {
+    const Xml probe = recorded("last_0", "monitor", 0, 1, 7);
+    for (const Xml& action : {recorded("migrate_from_0", "migrate_from", 0, -1, 193),
+                              recorded("last_0", "stop", 0, -1, 193)}) {
+        const auto running = with_history({probe, action}).running;
+        ASSERT_EQ(running.size(), 1) << action.get("operation");
+        EXPECT_EQ(running.front().node, "a");
+    }
+    EXPECT_TRUE(with_history({recorded("last_0", "stop", 0, 8, 0)}).running.empty());
+    EXPECT_TRUE(with_history({recorded("last_0", "monitor", 0, -1, 193)}).running.empty());
+}
+
 } // namespace
 } // namespace twinsite::site
