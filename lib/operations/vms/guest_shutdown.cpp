@@ -62,6 +62,7 @@ public:
         if (resource == nullptr) {
             return {};
         }
+        vms_.push_back(&vm);
         const Milliseconds timeout = how_.timeout.value_or(
             std::chrono::seconds(vm.shutdown_timeout > 0 ? vm.shutdown_timeout : vm.stop_timeout));
         timeout_ = std::max(timeout_, timeout);
@@ -203,6 +204,9 @@ private:
         std::vector<RunningGuest> left;
         if (how_.force) { // if this fails, the resource agent has further means
             requests.power_off();
+            for (const RunningGuest& guest : running_) {
+                powered_off_.emplace(guest.vm, guest.host);
+            }
         } else {
             left = requests.shut_down(how_.power_off_at_timeout);
         }
@@ -279,6 +283,22 @@ private:
         });
     }
 
+    /// A guest that was starting or migrating would otherwise get the agent's shutdown timeout.
+    void power_off_stopping(const Live& live) {
+        for (const site::Vm* vm : vms_) {
+            const site::ResourceState& resource = *live.state.resource(site::vm_id(vm->name));
+            for (const site::Instance& each : resource.running) {
+                if (resource.pending != "Stopping" ||
+                    !powered_off_.emplace(vm->name, each.node).second) {
+                    continue;
+                }
+                if (const auto domain = domain_to_ask(*vm, each.node)) {
+                    GuestRequests(env_, xen_, {{vm->name, each.node, *domain}}, [] {}).power_off();
+                }
+            }
+        }
+    }
+
     Status wait_for_pacemaker() {
         const auto first_active = [this](const Live& live) {
             return std::ranges::find_if(stopping_, [&](const std::string& id) {
@@ -288,6 +308,9 @@ private:
         const Milliseconds timeout = env_.options.wait.value_or(std::chrono::minutes(10)) +
                                      (how_.power_off_at_timeout ? timeout_ : Milliseconds(0));
         const Live end = TRY(wait_for_vms(env_, stopping_, timeout, [&](const Live& live) {
+            if (how_.force) {
+                power_off_stopping(live);
+            }
             return first_active(live) == stopping_.end();
         }));
         const auto active = first_active(end);
@@ -303,8 +326,10 @@ private:
     bool xen_;
     Live before_;
     Milliseconds timeout_{0}; ///< the longest
+    std::vector<const site::Vm*> vms_;
     std::vector<RunningGuest> running_;
-    std::vector<std::string> down_;     ///< VMs for Pacemaker to stop
+    std::set<std::pair<std::string, std::string>> powered_off_; ///< VMs with hosts
+    std::vector<std::string> down_;                             ///< VMs for Pacemaker to stop
     std::vector<std::string> stopping_; ///< their resource IDs, once it has been told
     /// With their hosts: the VMs whose monitors have not been cancelled.
     std::map<std::string, std::string> monitored_;

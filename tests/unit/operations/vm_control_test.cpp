@@ -126,6 +126,31 @@ TEST(VmControl, a_guest_that_ignores_the_shutdown_stays_as_it_was) {
     EXPECT_EQ(fake.host, "");
 }
 
+TEST(VmControl, a_migrating_guest_is_powered_off_where_it_arrives) {
+    OneVmCluster fake;
+    std::vector<std::string> destroyed_on;
+    fake.cluster.interpret = [&](const site::Xml& /*cib*/) {
+        site::ClusterState state = fake.cluster.state;
+        site::ResourceState& vm = state.resources["vm_rot"];
+        vm.id = "vm_rot";
+        vm.disabled = cib_mentions(fake.cluster.cib, R"(name="target-role" value="Stopped")");
+        if (destroyed_on.empty()) { // it ignores the request of the agent's stop
+            vm.running = {{vm.disabled ? "rz2-b" : "rz1-b"}};
+            vm.pending = vm.disabled ? "Stopping" : "Migrating";
+        }
+        return state;
+    };
+    fake.nodes.on_program = [&](const std::string& node, const deploy::Program& program) {
+        if (std::ranges::count(program.argv, "destroy") > 0) {
+            destroyed_on.push_back(node);
+            fake.cluster.cib.set("num_updates", "9");
+        }
+        return process::Output{0, "<domain><name>a guest</name></domain>", ""};
+    };
+    EXPECT_EQ(fake.error_of(StopVmRequest{.name = "rot", .force = true}), "");
+    EXPECT_THAT(destroyed_on, ::testing::ElementsAre("rz2-b"));
+}
+
 TEST(VmControl, a_stop_waits_only_for_the_monitor_on_the_current_host) {
     for (const std::string node : {"rz1-a", "rz1-b"}) {
         OneVmCluster fake;
