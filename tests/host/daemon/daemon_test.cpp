@@ -202,7 +202,8 @@ TEST_F(NodeDaemon, a_monitor_is_answered_only_while_the_proof_holds) {
         echo "without it: $(monitor)"
         start_twinsited
         after() { answered; eval "$2" >/dev/null; echo "$1: $(monitor)"; eval "${3:-}" >/dev/null; }
-        after frozen 'kill -STOP $(guest a)' 'kill -CONT $(guest a)'
+        is_frozen() { grep '^State:.T' /proc/$(guest a)/status; } # only once it has been scheduled
+        after frozen 'kill -STOP $(guest a); await 10 is_frozen' 'kill -CONT $(guest a)'
         after paused 'virsh suspend a' 'virsh resume a'
         after edited 'sed -i s/a.disk/b.disk/ /etc/twinsite/vm/a.xml' 'sed -i s/b.disk/a.disk/ /etc/twinsite/vm/a.xml'
         after 'daemon stopped' 'pkill -STOP -x twinsited' 'pkill -CONT -x twinsited'
