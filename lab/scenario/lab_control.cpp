@@ -99,9 +99,10 @@ void LabControl::keep_logs(const std::filesystem::path& folder,
     std::error_code ignored;
     std::filesystem::create_directories(folder, ignored);
     for (const std::string& node : nodes) {
+        // A command that prints over 16 MiB yields nothing, and a busy DC logs that in minutes.
         const auto text = on(node, "crm_mon -1rfA; cat /proc/drbd; dmesg | tail -300; "
-                                   "cat /var/log/pacemaker/pacemaker.log; "
-                                   "cat /var/log/corosync/*.log");
+                                   "tail -c 14M /var/log/pacemaker/pacemaker.log; "
+                                   "cat /var/log/corosync/*.log | tail -c 1M");
         static_cast<void>(
             replace_file(folder / (node + ".log"), text ? *text : text.error().message + "\n"));
         std::filesystem::copy_file(state_folder() / "console" / (node + ".log"),
