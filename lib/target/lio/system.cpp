@@ -17,6 +17,7 @@
 #include <sys/utsname.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <array>
 #include <cerrno>
 #include <filesystem>
@@ -33,10 +34,21 @@ bool is_there(const std::filesystem::path& path) {
     return std::filesystem::exists(path, error);
 }
 
+/// A module has its directory before it is initialized, and another action may be loading it.
+bool module_is_loaded(const std::string& name) {
+    if (!is_there(std::filesystem::path("/sys/module") / name)) {
+        return false;
+    }
+    const std::string modules = read_file("/proc/modules").value_or("");
+    return std::ranges::none_of(lines(modules), [&](std::string_view line) {
+        return line.starts_with(name + " ") && line.find(" Loading ") != std::string_view::npos;
+    });
+}
+
 /// Built into the kernel, a module shows no folder here until it has parameters, but its
 /// configuration tree does.
 bool core_is_loaded() {
-    return is_there("/sys/module/target_core_mod");
+    return module_is_loaded("target_core_mod");
 }
 
 /// LIO writes a file there with every PERSISTENT RESERVE OUT and refuses the command when it cannot
@@ -172,7 +184,7 @@ std::filesystem::path lio_reservation_directory() {
 
 Status load_kernel_module(const std::string& name, process::CommandRunner& runner,
                           const Deadline& deadline) {
-    if (is_there(std::filesystem::path("/sys/module") / name)) {
+    if (module_is_loaded(name)) {
         return {};
     }
     const auto loaded =
@@ -205,10 +217,11 @@ bool kernel_offers_lio() {
 }
 
 LioState SystemLioSupport::state() {
+    const bool loaded = core_is_loaded(); // first: it may be loaded between the two checks
     if (is_there(std::filesystem::path(lio_root) / "core")) {
         return LioState::ready;
     }
-    return core_is_loaded() ? LioState::hidden : LioState::absent;
+    return loaded ? LioState::hidden : LioState::absent;
 }
 
 Status SystemLioSupport::reveal() {

@@ -399,6 +399,18 @@ TEST_F(Lio, twenty_targets_start_and_stop_at_once) {
     EXPECT_THAT(out, Not(HasSubstr(" 1\n")));
 }
 
+TEST_F(Lio, another_target_is_stopped_while_the_first_start_loads_the_modules) {
+    const std::string out = in_node(R"sh(
+        repeat() { until [ -e /tmp/loaded ]; do echo "$1=$(code $1)"; done; }
+        for round in $(seq 20); do
+            rm -f /tmp/loaded
+            repeat monitor & repeat stop & repeat monitor & repeat stop &
+            sleep 0.2; modprobe target_core_mod; touch /tmp/loaded; wait
+            rmmod target_core_mod || echo still loaded
+        done 2>&1 | sort -u; echo end)sh");
+    EXPECT_EQ(out, "monitor=7\nstop=0\nend\n");
+}
+
 TEST_F(LioShared, a_stop_that_hangs_in_the_kernel_says_where_and_ends_in_time) {
     const std::string out = in_node(
         "modprobe dm-mod; size=$(blockdev --getsz /dev/ubda);"
