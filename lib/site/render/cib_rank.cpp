@@ -58,6 +58,9 @@ Xml score_where_any(const std::string& rank, const std::string& score,
         if (!value.empty()) {
             expression.set("value", value);
         }
+        if (operation == "lt") { // as an integer, -INFINITY causes a warning in every transition
+            expression.set("type", "number");
+        }
     }
     return {"rsc_location", {{"id", rank + ".site"}, {"rsc", rank + "-clone"}}, {std::move(rule)}};
 }

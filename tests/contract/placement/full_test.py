@@ -126,6 +126,12 @@ class Faults(unittest.TestCase):
 
 
 class Examples(unittest.TestCase):
+    def test_a_replica_that_cannot_be_promoted_causes_no_scheduler_warning(self) -> None:
+        cluster = at_rest(filled(2, {"rz1-a": [1], "rz2-a": [1]}))
+        cluster.set_attribute("rz2-a", "master-mirror_rz1", "-INFINITY")
+        CIB.write_bytes(ElementTree.tostring(cluster.cib))
+        self.assertEqual(re.findall("warning: .*", run("crm_simulate", "-x", str(CIB), "-R", "-VVV")), [])
+
     def test_two_vms_do_not_take_turns_on_their_host(self) -> None:
         topology = filled(3, {"rz1-b": [2, 2], "rz1-c": [2]})
         topology["vms"]["rz1c0"].update(priority=10, allowed_hosts=["rz1-b", "rz1-c"])

@@ -557,7 +557,7 @@
       <rsc_location id="twinsite-rank-lun_red.site" rsc="twinsite-rank-lun_red-clone">
         <rule id="twinsite-rank-lun_red.rule" score="-500" boolean-op="or">
           <expression id="twinsite-rank-lun_red.0" attribute="master-mirror_red" operation="not_defined"/>
-          <expression id="twinsite-rank-lun_red.1" attribute="master-mirror_red" operation="lt" value="10000"/>
+          <expression id="twinsite-rank-lun_red.1" attribute="master-mirror_red" operation="lt" value="10000" type="number"/>
           <expression id="twinsite-rank-lun_red.2" attribute="mirror-failback-red" operation="defined"/>
           <expression id="twinsite-rank-lun_red.3" attribute="fail-count-address_red#start_0" operation="defined"/>
           <expression id="twinsite-rank-lun_red.4" attribute="fail-count-target_red#start_0" operation="defined"/>
@@ -569,7 +569,7 @@
       <rsc_location id="twinsite-rank-lun_blue.site" rsc="twinsite-rank-lun_blue-clone">
         <rule id="twinsite-rank-lun_blue.rule" score="-500" boolean-op="or">
           <expression id="twinsite-rank-lun_blue.0" attribute="master-mirror_blue" operation="not_defined"/>
-          <expression id="twinsite-rank-lun_blue.1" attribute="master-mirror_blue" operation="lt" value="10000"/>
+          <expression id="twinsite-rank-lun_blue.1" attribute="master-mirror_blue" operation="lt" value="10000" type="number"/>
           <expression id="twinsite-rank-lun_blue.2" attribute="mirror-failback-blue" operation="defined"/>
           <expression id="twinsite-rank-lun_blue.3" attribute="fail-count-address_blue#start_0" operation="defined"/>
           <expression id="twinsite-rank-lun_blue.4" attribute="fail-count-target_blue#start_0" operation="defined"/>
