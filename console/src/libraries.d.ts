@@ -32,6 +32,8 @@ declare const cockpit: EventTarget & {
     };
 };
 
+declare module "*.css" {} // bundled by esbuild
+
 declare module "novnc/core/rfb.js" {
     export default class RFB extends EventTarget {
         constructor(target: HTMLElement, socket: object);

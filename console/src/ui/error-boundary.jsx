@@ -2,7 +2,10 @@ import { Component } from "react";
 
 import { Alert } from "./indicators.jsx";
 
-/** Shows an exception instead of an empty page. @extends {Component<{children: import("react").ReactNode}>} */
+/**
+ * Shows an exception instead of an empty page.
+ * @extends {Component<import("react").PropsWithChildren>}
+ */
 export class ErrorBoundary extends Component {
     state = { error: "" };
 
