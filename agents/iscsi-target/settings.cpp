@@ -165,7 +165,8 @@ Status add_alua(Specification& made, const ocf::Values& values) {
     if (values.text("implementation") != "lio") {
         return refuse("alua_role requires implementation=lio");
     }
-    if (values.is_set("alua_state") || made.portals != std::vector<target::Portal>{{"0.0.0.0"}}) {
+    const std::vector<target::Portal> default_portals{{"0.0.0.0"}};
+    if (values.is_set("alua_state") || made.portals != default_portals) {
         return refuse("alua_role cannot be used with alua_state or portals");
     }
     if (made.lun_attributes.emplace("emulate_pr", "0").first->second != "0") {

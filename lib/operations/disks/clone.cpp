@@ -77,7 +77,9 @@ Status design_clone_disks(Environment& env, CloneWork& work, const CloneRequest&
         }
         addition.vm.luns = {first};
         addition.disk_mib = overwrites ? 0 : mib;
-        TRY(overwrites ? work.storage.fill({first}, {{"", bytes}}, false) : Status());
+        if (overwrites) {
+            TRY(work.storage.fill({first}, {{"", bytes}}, false));
+        }
     }
     return addition.vm.luns.empty() ? fail(ErrorKind::conflict, request.vm + " has no disk")
                                     : Status();

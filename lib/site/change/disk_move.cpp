@@ -41,8 +41,8 @@ Status check_uncached(const Vm& vm, const Xml& domain, const std::string& device
 
 /// DISK comes from another LUN. An admin's own login stays only if LUN has no known password.
 Xml with_target_login(Xml disk, const std::string& vm, const std::string& uuid, const Lun& lun) {
-    if (!lun.target.chap_secret_file.empty() ||
-        source_of(disk).secret.starts_with(chap_secret_usage({}))) {
+    const bool ours = source_of(disk).secret.starts_with(chap_secret_usage({}));
+    if (ours || !lun.target.chap_secret_file.empty()) {
         domain::remove_login(disk);
     }
     Topology only;
