@@ -4,7 +4,7 @@
 // pressed.
 #include <stdint.h>
 
-typedef uint64_t(__attribute__((ms_abi)) * Service)();
+typedef uint64_t(__attribute__((ms_abi)) * Service)(const void* first, ...);
 typedef struct {
     uint32_t first;
     uint16_t second, third;
@@ -116,5 +116,5 @@ __attribute__((ms_abi)) uint64_t efi_main(__attribute__((unused)) void* image, S
             key[1] = 0;
         }
     }
-    return runtime[reset_system](2, 0UL, 0UL, (void*)0); // shutdown
+    return runtime[reset_system]((void*)2, 0UL, 0UL, (void*)0); // shutdown
 }
