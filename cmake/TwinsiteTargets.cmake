@@ -127,6 +127,10 @@ function(twinsite_test_code)
     set_target_properties(${target} PROPERTIES TWINSITE_TEST ON
                                                RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/tests)
     target_precompile_headers(${target} REUSE_FROM twinsite_test_headers)
+    get_target_property(type ${target} TYPE)
+    if(type STREQUAL EXECUTABLE) # a lab node's libstdc++ may be older than the compiler's
+      twinsite_carry_runtime(${target})
+    endif()
   endforeach()
 endfunction()
 

@@ -1,5 +1,6 @@
 """The programs of twinsite: of a build tree, of packages, or those that are installed here."""
 
+import os
 import shutil
 import subprocess
 from pathlib import Path
@@ -45,7 +46,7 @@ def install(build, suite, packages=None):
 def install_tree(build, suite):
     done = subprocess.run(
         ["cmake", "--install", str(Path(build).resolve()), "--strip", "--component", "Unspecified"],  # not the headers
-        env={"PATH": "/usr/bin:/bin", "DESTDIR": str(stage(suite))},
+        env={"PATH": os.environ["PATH"], "DESTDIR": str(stage(suite))},
         stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, timeout=120,
     )  # fmt: skip
     if done.returncode != 0:

@@ -1,6 +1,7 @@
 add_executable(drbd_replay drbd_replay.cpp)
 target_link_libraries(drbd_replay PRIVATE twinsite_options fmt::fmt twinsite_mirror)
 target_compile_options(drbd_replay PRIVATE -O0)
+twinsite_carry_runtime(drbd_replay)
 set_target_properties(drbd_replay PROPERTIES OUTPUT_NAME drbd-replay)
 
 twinsite_test(drbd_replay LABEL contract TIMEOUT 180 SOURCES stories_test.cpp LINK twinsite_test_topologies)
