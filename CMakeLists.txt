@@ -1,4 +1,4 @@
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 3.25...4.4) # cmake/TwinsiteToolchain.cmake admits the older ones only on request
 project(twinsite VERSION 0.3.0 LANGUAGES CXX)
 
 include(GNUInstallDirs)
@@ -15,6 +15,7 @@ option(TWINSITE_UNITY "Compile compatible source files together, for a faster co
 if(NOT CMAKE_BUILD_TYPE)
   set(CMAKE_BUILD_TYPE MinSizeRel)
 endif()
+include(TwinsiteToolchain)
 include(TwinsiteTargets)
 
 # The OCF root is lib/ocf under the prefix on every distribution, also where libdir is multiarch.

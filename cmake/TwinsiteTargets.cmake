@@ -1,7 +1,6 @@
 # How every target of twinsite is built, in one place.
 
 add_library(twinsite_options INTERFACE)
-target_compile_features(twinsite_options INTERFACE cxx_std_20)
 target_include_directories(twinsite_options INTERFACE ${PROJECT_SOURCE_DIR}
                                                       ${PROJECT_SOURCE_DIR}/include)
 target_compile_options(

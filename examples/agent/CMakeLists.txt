@@ -1,4 +1,4 @@
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 3.25...4.4)
 project(marker LANGUAGES CXX)
 
 find_package(twinsite REQUIRED)
