@@ -24,7 +24,7 @@ public:
     bool gone = false;
 
     Result<Backing> inspect(const std::string& path) override {
-        if (gone) {
+        if (gone || path.empty()) {
             return fail(ErrorKind::not_found, path + ": No such file or directory");
         }
         if (const auto file = files.find(path); file != files.end()) {
