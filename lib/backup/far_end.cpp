@@ -48,7 +48,7 @@ std::string block_digest(std::string_view bytes) {
 
 Status sync_parent_of(const fs::path& path) {
     const FileDescriptor parent(::open(path.parent_path().c_str(), O_RDONLY | O_CLOEXEC));
-    return ::fsync(parent.get()) == 0 || errno == EINVAL
+    return parent.valid() && (::fsync(parent.get()) == 0 || errno == EINVAL)
                ? Status()
                : fail(error_from_errno(errno, path.string()));
 }

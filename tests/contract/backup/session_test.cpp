@@ -61,6 +61,14 @@ TEST_F(Sessions, negotiate_a_protocol_with_other_releases) {
     EXPECT_EQ(old->protocol(), 1);
 }
 
+TEST_F(Sessions, report_why_a_directory_cannot_be_synchronized) {
+    Session session = open().value();
+    EXPECT_TRUE(session.ask({"sync", scratch.path().string()}));
+    const auto missing = session.ask({"sync", (scratch.path() / "unmounted").string()});
+    ASSERT_FALSE(missing);
+    EXPECT_THAT(missing.error().message, HasSubstr("No such file or directory"));
+}
+
 TEST_F(Sessions, say_what_is_wrong_with_the_far_end) {
     for (const auto& [program, words] :
          {std::pair("echo Permission denied >&2", "Permission denied"),
