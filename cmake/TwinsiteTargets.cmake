@@ -59,6 +59,13 @@ add_library(twinsite_headers OBJECT cmake/headers.cpp)
 target_link_libraries(twinsite_headers PRIVATE twinsite_options tl::expected fmt::fmt)
 target_precompile_headers(twinsite_headers PRIVATE ${TWINSITE_USUAL_HEADERS})
 
+# CMake warns about each target that reuses disabled precompiled headers.
+function(twinsite_reuse_headers target headers)
+  if(NOT CMAKE_DISABLE_PRECOMPILE_HEADERS)
+    target_precompile_headers(${target} REUSE_FROM ${headers})
+  endif()
+endfunction()
+
 # twinsite_library(NAME SOURCES ... [LINK public libraries] [PRIVATE C libraries, hidden from users])
 function(twinsite_library name)
   cmake_parse_arguments(ARG "" "" "SOURCES;LINK;PRIVATE" ${ARGN})
@@ -67,7 +74,7 @@ function(twinsite_library name)
     twinsite_${name}
     PUBLIC twinsite_options tl::expected ${ARG_LINK}
     PRIVATE fmt::fmt ${ARG_PRIVATE})
-  target_precompile_headers(twinsite_${name} REUSE_FROM twinsite_headers)
+  twinsite_reuse_headers(twinsite_${name} twinsite_headers)
   # A C library's flags can rule them out, and differ between distributions. The usual one is -pthread, whose _REENTRANT
   # means nothing to glibc any more (feature_test_macros(7)).
   if(ARG_PRIVATE MATCHES PkgConfig::)
@@ -107,7 +114,7 @@ function(twinsite_program target)
   cmake_parse_arguments(ARG "" "OUTPUT;DESTINATION" "SOURCES;LINK" ${ARGN})
   add_executable(${target} ${ARG_SOURCES})
   target_link_libraries(${target} PRIVATE twinsite_options fmt::fmt ${ARG_LINK})
-  target_precompile_headers(${target} REUSE_FROM twinsite_headers)
+  twinsite_reuse_headers(${target} twinsite_headers)
   twinsite_carry_runtime(${target})
   set_target_properties(${target} PROPERTIES OUTPUT_NAME ${ARG_OUTPUT}
                                              RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/bin)
@@ -125,7 +132,7 @@ function(twinsite_test_code)
     target_compile_options(${target} PRIVATE -O0)
     set_target_properties(${target} PROPERTIES TWINSITE_TEST ON
                                                RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/tests)
-    target_precompile_headers(${target} REUSE_FROM twinsite_test_headers)
+    twinsite_reuse_headers(${target} twinsite_test_headers)
     get_target_property(type ${target} TYPE)
     if(type STREQUAL EXECUTABLE) # a lab node's libstdc++ may be older than the compiler's
       twinsite_carry_runtime(${target})
