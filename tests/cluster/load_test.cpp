@@ -9,6 +9,7 @@
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <cstdlib>
 #include <filesystem>
 #include <nlohmann/json.hpp>
@@ -23,6 +24,18 @@ using std::chrono::seconds;
 constexpr int all_luns = 16;
 constexpr int ubd_disks = 15;  // lab/README.md
 constexpr int more_guests = 4; // each on a LUN of its own
+constexpr int lun_mib = 16;    // docs/admin/planning.md
+
+/// Reserves MIB more on every storage node. The capacity for VMs stays the same.
+void add_host_memory(Json& topology, int mib) {
+    for (Json& node : topology.at("nodes")) {
+        if (std::ranges::count(node.at("roles"), Json("storage")) > 0) {
+            for (const char* key : {"memory_mib", "reserve_mib"}) {
+                node[key] = node.at(key).get<int>() + mib;
+            }
+        }
+    }
+}
 
 /// The usual lab with more LUNs, which are like those it has.
 std::filesystem::path many_luns() {
@@ -52,6 +65,7 @@ std::filesystem::path many_luns() {
             topology["vms"]["on-" + name] = guest;
         }
     }
+    add_host_memory(topology, (all_luns - static_cast<int>(luns.size())) * lun_mib);
     auto path = std::filesystem::temp_directory_path() / "twinsite-many-luns.json";
     EXPECT_TRUE(replace_file(path, topology.dump(2)));
     return path;
