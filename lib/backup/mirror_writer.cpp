@@ -124,6 +124,27 @@ Result<std::int64_t> write_ranges(const Device& to, const BlockComparison& block
     return written;
 }
 
+/// Adds to WRITTEN_BYTES, also if it fails.
+Status write_block(const Image& image, const MirrorTarget& target, std::int64_t number,
+                   std::int64_t& written_bytes) {
+    // A thin pool without zeroing exposes old data next to the first write to a chunk.
+    constexpr int most_attempts = 2;
+    const Device& to = target.replicas.front().device;
+    BlockComparison block = TRY(compare_block(image, target, number));
+    for (int attempt = 0; !block.wanted.empty(); ++attempt) {
+        if (attempt == most_attempts) {
+            return fail(ErrorKind::protocol,
+                        fmt::format("{}: block {} of {} reads back differently on a replica",
+                                    to.session->name(), number, to.path));
+        }
+        TRY(target.before_write ? target.before_write() : Status());
+        written_bytes +=
+            TRY(write_ranges(to, block, differing_ranges(block, block.found, target.piece_bytes)));
+        block = TRY(compare_block(image, target, number));
+    }
+    return {};
+}
+
 } // namespace
 
 Result<std::vector<WriteEstimate>> estimate_writes(const Image& image, const MirrorTarget& target) {
@@ -151,23 +172,17 @@ Result<std::vector<WriteEstimate>> estimate_writes(const Image& image, const Mir
 }
 
 Result<std::int64_t> write_mirror(const Image& image, const MirrorTarget& target) {
-    // A thin pool without zeroing exposes old data next to the first write to a chunk.
-    constexpr int most_attempts = 2;
-    const Device& to = target.replicas.front().device;
+    MirrorTarget current = target;
     std::int64_t written = 0;
     for (std::int64_t number = 0; number < image.blocks(); ++number) {
-        BlockComparison block = TRY(compare_block(image, target, number));
-        for (int attempt = 0; !block.wanted.empty(); ++attempt) {
-            if (attempt == most_attempts) {
-                return fail(ErrorKind::protocol,
-                            fmt::format("{}: block {} of {} reads back differently on a replica",
-                                        to.session->name(), number, to.path));
+        Status done = write_block(image, current, number, written);
+        if (!done && target.recover) {
+            if (auto replicas = target.recover()) {
+                current.replicas = std::move(*replicas);
+                done = write_block(image, current, number, written);
             }
-            TRY(target.before_write ? target.before_write() : Status());
-            written += TRY(
-                write_ranges(to, block, differing_ranges(block, block.found, target.piece_bytes)));
-            block = TRY(compare_block(image, target, number));
         }
+        TRY(std::move(done));
     }
     return written;
 }

@@ -231,9 +231,14 @@ Copy copy_from(const site::Lun& lun, const std::string& node, std::string_view r
     // DRBD 9 lists every peer, and the one that is not connected may be the promoted one.
     return {node, false,
             lun.mirror.protocol == "C" && all_begin(disk_states, "UpToDate/UpToDate") &&
-                std::ranges::all_of(split(disk_states, "/ \r\n"), [](const std::string& state) {
-                    return state == "UpToDate" || state == "Diskless";
-                })};
+                is_in_sync(disk_states)};
+}
+
+bool is_in_sync(std::string_view disk_states) {
+    const auto states = split(disk_states, "/ \r\n");
+    return !states.empty() && std::ranges::all_of(states, [](const std::string& state) {
+        return state == "UpToDate" || state == "Diskless";
+    });
 }
 
 Result<Copy> choose_copy(const site::Topology& topology, const site::Lun& lun,

@@ -52,7 +52,7 @@ add_test(NAME cluster.life_cycle COMMAND ${PROJECT_SOURCE_DIR}/lab/lab life-cycl
 add_test(NAME cluster.console COMMAND ${PROJECT_SOURCE_DIR}/lab/web-console up --build ${PROJECT_BINARY_DIR}
                                       node ${CMAKE_CURRENT_SOURCE_DIR}/console/lab.js)
 set_tests_properties(cluster.recovery cluster.life_cycle cluster.console PROPERTIES LABELS scenarios TIMEOUT 5400 RUN_SERIAL TRUE)
-foreach(parts multipath datastore_images tpm_reservations networks_backups automation) # the parts in one name share a lab
+foreach(parts multipath datastore_images tpm_reservations networks_backups restores automation) # the parts in one name share a lab
   string(REPLACE _ ";--part;" options ${parts})
   add_test(NAME cluster.${parts} COMMAND ${PROJECT_SOURCE_DIR}/lab/lab features --part ${options} --build ${PROJECT_BINARY_DIR})
   set_tests_properties(cluster.${parts} PROPERTIES LABELS scenarios TIMEOUT 3600 RUN_SERIAL TRUE)

@@ -47,7 +47,7 @@ MINUTES = {name: minutes for minutes, names in {
     7: "storage_network_daemon demonstration",
     8: "systemd vip_takeover",
     10: "automation conformance takeover fencing storage_thin policies one_writer nfs_agents",
-    12: "storage_thick target_moves volumes cold_start",
+    12: "restores storage_thick target_moves volumes cold_start",
     15: "storage_kinds truth weekly recovery tpm_reservations site_actions",
     20: "unit host quick_start minimal_qemu load remote power xen vmware mirror losses",
     25: "console by_hand_pcs by_hand_crm life_cycle isolation fuzz",

@@ -22,6 +22,8 @@ struct MirrorTarget {
     std::function<void(std::int64_t done_bytes)> progress{};
     /// Of an image file. A write to a cluster that reads as zeros may allocate all of it.
     std::int64_t cluster_bytes = 0;
+    /// After an error in a block. Returns the replicas with which that block is tried once more.
+    std::function<Result<std::vector<Replica>>()> recover{};
 };
 
 /// In whole chunks of one replica.

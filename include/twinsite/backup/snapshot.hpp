@@ -74,6 +74,8 @@ struct Copy {
 };
 Copy copy_from(const site::Lun& lun, const std::string& node, std::string_view roles,
                std::string_view disk_states);
+/// By `drbdadm dstate`: the node is connected to all its peers, and no disk needs a resync.
+bool is_in_sync(std::string_view disk_states);
 /// Where a snapshot costs the guests least. Error conflict: none is current.
 Result<Copy> choose_copy(const site::Topology& topology, const site::Lun& lun,
                          std::vector<Copy> copies);

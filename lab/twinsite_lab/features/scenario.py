@@ -18,7 +18,7 @@ from .lab import Lab, once, require
 
 # Modules of this package with STEPS, a sequence of functions that take a Lab. The last step stops the part's VMs.
 PARTS = ("multipath", "datastore", "images", "tpm", "reservations", "planned_work", "one_fault", "networks", "backups",
-         "automation")
+         "restores", "automation")
 
 Step = tuple[str, Callable[[Lab], None]]
 

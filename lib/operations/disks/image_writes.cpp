@@ -73,7 +73,8 @@ Status ImageWrites::add(const backup::Image& image, const site::DomainDisk& disk
     DiskWrite write{image, disk};
     TRY(driver_of(disk.lun).prepare_write(nodes_, write));
     write.revokes_grants &= !shares_volume; // its other slices may belong to running VMs
-    write.target.piece_bytes = piece_bytes_for(write.space, !sources_.empty());
+    write.target.piece_bytes =
+        std::max(write.target.piece_bytes, piece_bytes_for(write.space, !sources_.empty()));
     write.estimates.assign(write.target.replicas.size(), {.written_bytes = image.bytes});
     writes_.push_back(std::move(write));
     return {};

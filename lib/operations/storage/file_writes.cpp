@@ -2,6 +2,7 @@
 
 #include "lib/operations/disks/image_exports.hpp"
 #include "lib/operations/storage/images.hpp"
+#include "lib/operations/storage/replica_watch.hpp"
 
 #include <twinsite/operations/disks/space.hpp>
 #include <twinsite/site/datastore.hpp>
@@ -44,16 +45,16 @@ std::int64_t metadata_margin(const ReplicaSpace& replica) {
 /// writing. So no block is written unless there was room for all of it a moment ago.
 class DatastoreAllowance {
 public:
-    DatastoreAllowance(NodeSessions& nodes, NamedDisk image, std::int64_t block_bytes)
-        : nodes_(nodes)
+    DatastoreAllowance(ReplicaWatch& watch, NamedDisk image, std::int64_t block_bytes)
+        : watch_(watch)
         , image_(std::move(image))
         , block_bytes_(block_bytes) {}
 
     Status take_block() {
-        Environment& env = nodes_.env();
+        Environment& env = watch_.nodes().env();
         if (blocks_ == 0 || env.clock.now() >= expiry_) {
+            const auto replicas = TRY(watch_.space());
             TRY(check_datastore_room(env, image_, 0));
-            const auto replicas = TRY(replica_space(nodes_, *image_.volume));
             blocks_ = most_blocks;
             for (const ReplicaSpace& replica : replicas) {
                 const std::int64_t margin = metadata_margin(replica);
@@ -74,7 +75,7 @@ private:
     /// Each small write can cost several blocks of the file system's journal.
     static constexpr std::int64_t journal_factor = 8;
 
-    NodeSessions& nodes_;
+    ReplicaWatch& watch_;
     NamedDisk image_;
     std::int64_t block_bytes_;
     std::int64_t blocks_ = 0;
@@ -111,7 +112,8 @@ Status write_image_file(NodeSessions& nodes, const backup::Image& contents,
     Session here = TRY(env.remote.open_session(env.node));
     const std::string path = site::image_path(*disk.lun, disk.file);
     target.replicas.front().device = TRY(ImageExports().open(here, path, format, true)).device;
-    DatastoreAllowance allowance(nodes, image, file_write_reserve(contents));
+    ReplicaWatch watch(nodes, *disk.volume);
+    DatastoreAllowance allowance(watch, image, file_write_reserve(contents));
     target.before_write = [&] { return allowance.take_block(); };
     env.reporter.activity(
         env.node, fmt::format("write {} ({}) to {}", contents.name, in_mib(contents.bytes), path));

@@ -2,6 +2,7 @@
 #include "lib/operations/disks/image_writes.hpp"
 #include "lib/operations/guest/commands.hpp"
 #include "lib/operations/storage/driver.hpp"
+#include "lib/operations/storage/replica_watch.hpp"
 
 #include <twinsite/operations/grants.hpp>
 #include <twinsite/operations/machines.hpp>
@@ -10,6 +11,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <set>
 
 namespace twinsite::operations {
 
@@ -39,6 +41,41 @@ std::vector<deploy::Step> guest_resizes(const site::Topology& topology, const Na
         }
     }
     return steps;
+}
+
+std::set<std::string> nodes_of(const WrittenReplicas& replicas) {
+    std::set<std::string> names;
+    for (const auto& replica : replicas) {
+        names.insert(replica.device.session->name());
+    }
+    return names;
+}
+
+/// After an error in WRITE. A replica that does not catch up is left to DRBD's resync, as if it had
+/// been behind from the start. COMPARED: the nodes whose replicas were verified so far.
+Result<WrittenReplicas> recover_replicas(ReplicaWatch& watch, const DiskWrite& write,
+                                         std::set<std::string>& compared) {
+    const site::Lun& lun = *write.disk.lun;
+    const backup::Device& promoted = write.target.replicas.front().device;
+    TRY(promoted.session->keep_alive());
+    Result<WrittenReplicas> replicas;
+    const auto have_caught_up = [&](const ReplicaSpaces& space) {
+        replicas = comparable_replicas(lun, promoted, space);
+        return !replicas || std::ranges::none_of(space, [&](const ReplicaSpace& each) {
+            return compared.contains(each.node->name()) &&
+                   !nodes_of(*replicas).contains(each.node->name());
+        });
+    };
+    TRY(watch.space(have_caught_up).map([](const ReplicaSpaces&) {}));
+    for (const std::string& node : std::exchange(compared, TRY(replicas.map(nodes_of)))) {
+        if (!compared.contains(node)) {
+            watch.nodes().env().reporter.warning(
+                fmt::format("warning: the replica of {} on {} is not in sync; it receives the rest "
+                            "of the data when it resynchronizes",
+                            lun.name, node));
+        }
+    }
+    return replicas;
 }
 
 } // namespace
@@ -113,15 +150,14 @@ Status DiskDriver::prepare_write(NodeSessions& nodes, DiskWrite& write) const {
     write.target.progress = [&env, name, what = write.image.name, total = write.image.bytes](
                                 std::int64_t done) { report_bytes(env, name, what, done, total); };
     write.space = TRY(replica_space(nodes, *disk.volume));
-    auto& replicas = write.target.replicas;
-    replicas.push_back({{promoted, disk.volume->device, disk.offset}});
+    write.target.replicas = TRY(
+        comparable_replicas(*disk.lun, {promoted, disk.volume->device, disk.offset}, write.space));
+    // Part of a chunk would expose old data, which goes unnoticed on a replica that lags.
     for (const ReplicaSpace& replica : write.space) {
-        const std::int64_t chunk = replica.lvm.chunk_bytes(replica.disk);
-        const auto state = replica_state(*replica.node, *disk.lun);
-        if (replica.node != promoted && state && state->current) {
-            replicas.push_back({{replica.node, replica.disk, disk.offset}, chunk});
-        } else { // one that lags cannot be compared; it shares the promoted replica's estimate
-            replicas.front().chunk_bytes = std::max(replicas.front().chunk_bytes, chunk);
+        const deploy::LogicalVolume* volume = replica.lvm.find(replica.disk);
+        if (volume != nullptr && volume->thin() && !volume->zeroing) {
+            write.target.piece_bytes =
+                std::max(write.target.piece_bytes, replica.lvm.chunk_bytes(replica.disk));
         }
     }
     return {};
@@ -137,10 +173,13 @@ Status DiskDriver::write(NodeSessions& nodes, const DiskWrite& write) const {
     const site::DomainDisk& disk = write.disk;
     TRY(write.revokes_grants ? revoke_grants(env, *disk.lun, *disk.volume) : Status());
     backup::MirrorTarget target = write.target;
+    ReplicaWatch watch(nodes, *disk.volume);
+    std::set<std::string> compared = nodes_of(target.replicas);
+    target.recover = [&] { return recover_replicas(watch, write, compared); };
     TimePoint next_check = env.clock.now();
     target.before_write = [&]() -> Status {
         if (env.clock.now() >= next_check) {
-            TRY(check_space(nodes, *disk.volume, 0));
+            TRY(check_space(watch.nodes(), *disk.volume, 0));
             next_check = env.clock.now() + space_check_interval;
         }
         return {};
@@ -159,8 +198,19 @@ Status DiskDriver::check_copy_room(NodeSessions& nodes, const site::DomainDisk& 
 
 /// A storage node that fails is no reason to stop: the LUN fails over.
 Status DiskDriver::check_copy_can_continue(NodeSessions& nodes, const NamedDisk& to) const {
-    Status fits = check_space(nodes, *to.volume, 0);
-    return !fits && fits.error().kind == ErrorKind::conflict ? fits : Status();
+    for (const site::Replica& replica : to.volume->replicas) {
+        site::Volume part = *to.volume;
+        part.replicas = {replica};
+        Status fits = check_space(nodes, part, 0);
+        if (!fits && fits.error().kind != ErrorKind::conflict) { // the node may have restarted
+            NodeSessions renewed(nodes.env());
+            fits = check_space(renewed, part, 0);
+        }
+        if (!fits && fits.error().kind == ErrorKind::conflict) {
+            return fits;
+        }
+    }
+    return {};
 }
 
 } // namespace twinsite::operations
