@@ -1,5 +1,6 @@
 #include "lib/site/check/datastores.hpp"
 #include "lib/site/check/grants.hpp"
+#include "lib/site/check/host_reserve.hpp"
 #include "lib/site/check/migration_timeouts.hpp"
 #include "lib/site/check/values.hpp"
 #include "lib/site/model/fence_devices.hpp"
@@ -382,10 +383,11 @@ std::vector<Finding> check_placement(const Topology& topology) {
 
 std::vector<Finding> check(const Topology& topology) {
     std::vector<Finding> findings = check_identities(topology);
-    for (auto part : {check_values(topology), check_placement(topology), check_votes(topology),
-                      check_placement_rules(topology), check_capacity(topology),
-                      check_grants(topology), check_hypervisor(topology),
-                      check_migration_timeouts(topology), check_lun_sizes(topology)}) {
+    for (auto part :
+         {check_values(topology), check_placement(topology), check_votes(topology),
+          check_placement_rules(topology), check_capacity(topology), check_grants(topology),
+          check_hypervisor(topology), check_migration_timeouts(topology), check_lun_sizes(topology),
+          check_host_reserves(topology)}) {
         findings.insert(findings.end(), part.begin(), part.end());
     }
     check_datastore_networks(topology, findings);

@@ -1,3 +1,5 @@
+#include "lib/site/render/drbd_file.hpp"
+
 #include "lib/site/model/drbd_syntax.hpp"
 #include "lib/site/model/policy.hpp"
 #include "lib/site/model/quoting.hpp"
@@ -299,6 +301,28 @@ std::string handlers_section(const Lun& lun, const std::string& handler) {
 }
 
 } // namespace
+
+std::int64_t resync_buffers_mib(const Topology& topology, const Node& node) {
+    constexpr std::int64_t buffers_per_mib = 256;
+    std::int64_t buffers = 0;
+    std::map<Members, std::int64_t> in_turn;
+    for (const Lun& lun : topology.luns) {
+        if (!lun.has_replica_on(node.name)) {
+            continue;
+        }
+        const std::int64_t own = buffers_for(share_of_wire(topology, lun));
+        if (is_nine(lun)) { // its volumes share those of the connection
+            buffers += own;
+        } else {
+            std::int64_t& largest = in_turn[members_of(lun)];
+            largest = std::max(largest, own);
+        }
+    }
+    for (const auto& [members, largest] : in_turn) {
+        buffers += largest;
+    }
+    return (buffers + buffers_per_mib - 1) / buffers_per_mib;
+}
 
 std::string render_drbd_resource(const Topology& topology, const Lun& lun,
                                  const std::string& handler) {
