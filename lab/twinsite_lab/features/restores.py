@@ -58,6 +58,7 @@ def restoring_volume(lab: Lab, title: str, warns: bool) -> Iterator[None]:
 
 
 def backup(lab: Lab) -> None:
+    require(lab.hosts.location(f"target_{LUN}").name == lab.admin.name, f"another part has moved {LUN}; use a new lab")
     once(NAME, lambda: lab.run(f"twinsite vm add {NAME} --lun {LUN}/{NAME} --memory 64M --disk-size {MIB}M --bridge none "
                                f"--yes && twinsite vm stop {NAME} --force --yes"))
     overwrite(lab)
