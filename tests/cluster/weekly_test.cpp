@@ -15,8 +15,10 @@ void reattach_blue(Script& script, const std::string& node) {
     await_settled(script, admin);
     await_true(script, "status reports the replica",
                fmt::format("twinsite status | grep 'blue on {}.*mirror-degraded'", node));
-    const std::string status = script.run(admin, "twinsite status; test $? = 1");
-    script.must(status.find("iskless") == std::string::npos,
+    script.run(admin, "twinsite status; test $? = 1");
+    // The target's monitor names the disk too, but only if it ran before the LUN moved.
+    const std::string finding = script.run(admin, "twinsite status | grep -A 1 mirror-degraded");
+    script.must(finding.find("iskless") == std::string::npos,
                 "a check that is expected to fail has passed, so require it from now on");
     script.tell("EXPECTED FAILURE: status does not say that a degraded replica has lost its disk");
     script.run(node, "drbdadm dstate blue | grep ^Diskless && drbdadm attach blue");
