@@ -66,6 +66,7 @@ Exit show_status(const Context& context, const StatusFlags& flags,
     }
     if (!wants_page_or_metrics(context)) {
         operations::add_resync_progress(context.env, *status);
+        operations::add_replica_faults(context.env, *status);
     }
     if (context.json) {
         print_json(operations::to_json(*status), context.one_line);

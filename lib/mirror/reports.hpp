@@ -2,6 +2,7 @@
 #pragma once
 
 #include <twinsite/base/result.hpp>
+#include <twinsite/mirror/events.hpp>
 #include <twinsite/mirror/observation.hpp>
 
 #include <string_view>
@@ -14,13 +15,6 @@ namespace twinsite::mirror {
 /// OUTPUT lists every resource of the node: one that is not in it is not configured.
 /// Errors: protocol.
 Result<Observation> parse_status(std::string_view output, std::string_view resource);
-
-// The parser of `drbdsetup events2 --now --statistics`, which DRBD 8.4 and 9 share.
-
-/// OUTPUT must contain the closing "exists -": without it the answer was cut off and says nothing.
-/// Lines of other resources are left out. Words this version does not know are kept as the worst
-/// state of their kind. Errors: protocol.
-Result<Observation> parse_events(std::string_view output, std::string_view resource);
 
 // The parser of DRBD 8.4's /proc/drbd: what is left when the kernel does not answer drbdsetup.
 

@@ -17,10 +17,7 @@ void reattach_blue(Script& script, const std::string& node) {
                fmt::format("twinsite status | grep 'blue on {}.*mirror-degraded'", node));
     script.run(admin, "twinsite status; test $? = 1");
     // The target's monitor names the disk too, but only if it ran before the LUN moved.
-    const std::string finding = script.run(admin, "twinsite status | grep -A 1 mirror-degraded");
-    script.must(finding.find("iskless") == std::string::npos,
-                "a check that is expected to fail has passed, so require it from now on");
-    script.tell("EXPECTED FAILURE: status does not say that a degraded replica has lost its disk");
+    script.tell(script.run(admin, "twinsite status | grep -A 1 'Diskless.*mirror-degraded'"));
     script.run(node, "drbdadm dstate blue | grep ^Diskless && drbdadm attach blue");
 }
 

@@ -32,6 +32,8 @@ Json to_json(const StatusReport& report);
 
 /// Adds the progress of running resyncs, which takes a second if there are any.
 void add_resync_progress(Environment& env, StatusReport& report);
+/// Then adds the detached disks and lost connections of other degraded replicas, if known.
+void add_replica_faults(Environment& env, StatusReport& report);
 
 struct CheckRequest {
     bool live = false;
