@@ -91,7 +91,7 @@ Result<WatchdogDevice> WatchdogDevice::arm(const std::string& path, int timeout_
 }
 
 Status WatchdogDevice::prepare(const std::string& path) {
-    const auto device = open(path);
+    auto device = open(path);
     if (!device) {
         return {};
     }
@@ -106,10 +106,12 @@ Status WatchdogDevice::feed() const {
                : fail(error_from_errno(errno, "cannot feed the watchdog"));
 }
 
-Status WatchdogDevice::disarm() const {
-    return ::write(device_.get(), "V", 1) == 1
-               ? Status()
-               : fail(error_from_errno(errno, "cannot disarm the watchdog"));
+Status WatchdogDevice::disarm() {
+    if (::write(device_.get(), "V", 1) != 1) {
+        return fail(error_from_errno(errno, "cannot disarm the watchdog"));
+    }
+    device_.reset();
+    return {};
 }
 
 bool NamedProcess::is_at(const std::filesystem::path& directory) const {

@@ -20,7 +20,8 @@ public:
     /// For another daemon that opens PATH next. Fails only if the device keeps its pretimeout.
     static Status prepare(const std::string& path);
     [[nodiscard]] Status feed() const;
-    [[nodiscard]] Status disarm() const;
+    /// Also closes the device, because its timer runs until then.
+    [[nodiscard]] Status disarm();
 
 private:
     explicit WatchdogDevice(FileDescriptor device)

@@ -111,6 +111,44 @@ EventResult cycle_the_cluster(Stage& stage) {
     return script.done();
 }
 
+/// Without the arbiters, each node that leaves makes Corosync wait for their votes, and it serves
+/// no group member meanwhile. Two such waits overlap, and last longer than the watchdog timeout.
+EventResult stop_at_different_speeds(Stage& stage) {
+    PowerCycle script(stage);
+    const auto booted = boots(stage);
+    script.run("rz1-a", "crm_attribute -n stop-all-resources -v true && crm_resource --wait",
+               seconds(300));
+    for (const std::string& node : stage.plan().node_names) {
+        script.run(node, "systemctl stop pacemaker", seconds(120));
+    }
+    // Scheduled, because Corosync leaves little CPU time for new commands while it waits.
+    const std::map<std::string, std::string> steps{
+        {"rz1-b", "pkill -x twinsite-watchd; sleep 1; pkill -x corosync"},
+        {"rz1-a", "sleep 3; pkill -x twinsite-watchd"},
+        {"rz2-a", "pkill -x twinsite-watchd; sleep 7; pkill -x corosync"},
+        {"rz2-b", "pkill -x twinsite-watchd"}};
+    const auto start = std::stoll(script.run("rz1-a", "date +%s")) + 10;
+    for (const auto& [node, its] : steps) {
+        script.run(node, fmt::format("touch /run/cluster-stopping; setsid -f sh -c 'until [ $(date "
+                                     "+%s) -ge {} ]; do sleep 0.1; done; pkill -x twinsite-arbite; "
+                                     "{}' >/dev/null 2>&1 </dev/null",
+                                     start, its));
+    }
+    script.run("rz1-b", "sleep 35");
+    script.await(seconds(120), "the watchdog daemon of rz1-a has exited", [&] {
+        return script.lab().on("rz1-a", "! pidof twinsite-watchdog") ? "" : "not yet";
+    });
+    must_not_be_fenced(script, booted);
+    return script.done();
+}
+
+TEST(CleanStop, resets_no_node_that_is_slower_than_the_others) {
+    LabSession::choose("topology.json", {"--arbitrated"});
+    play({"power-slow-node", "the cluster services stop at different speeds",
+          stop_at_different_speeds});
+    LabSession::end();
+}
+
 class Power : public ::testing::TestWithParam<std::string> {};
 
 TEST_P(Power, a_site_and_the_cluster_shut_down_and_start) {

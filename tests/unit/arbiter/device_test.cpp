@@ -1,9 +1,13 @@
 // Arming /dev/null, whose ioctl(2) behaves like a driver with a pretimeout in this program.
 #include "arbiter/watchdog/host.hpp"
 
+#include <fcntl.h>
 #include <gmock/gmock.h>
 #include <linux/ioctl.h>
 #include <linux/watchdog.h>
+#include <unistd.h>
+
+#include <array>
 
 namespace twinsite::arbiter {
 namespace {
@@ -40,6 +44,22 @@ TEST(WatchdogDevice, is_refused_if_it_keeps_its_pretimeout) {
     ASSERT_FALSE(armed);
     EXPECT_THAT(armed.error().message, ::testing::HasSubstr("pretimeout=0"));
     EXPECT_FALSE(WatchdogDevice::prepare("/dev/null"));
+}
+
+TEST(WatchdogDevice, is_closed_when_it_is_disarmed) {
+    driver() = {};
+    std::array<int, 2> ends{};
+    ASSERT_EQ(::pipe2(ends.data(), O_NONBLOCK | O_CLOEXEC), 0);
+    const FileDescriptor reader(ends[0]);
+    FileDescriptor writer(ends[1]);
+    auto device = WatchdogDevice::arm("/proc/self/fd/" + std::to_string(writer.get()), 10);
+    writer.reset();
+    ASSERT_TRUE(device);
+    ASSERT_TRUE(device->disarm());
+    char written = 0;
+    EXPECT_EQ(::read(reader.get(), &written, 1), 1);
+    EXPECT_EQ(written, 'V');
+    EXPECT_EQ(::read(reader.get(), &written, 1), 0) << "the timer runs until the device is closed";
 }
 
 } // namespace
