@@ -6,9 +6,9 @@ import subprocess
 import sys
 from pathlib import Path
 
+from .bootstrap import mmdebstrap
 from .cache import link, locked
 from .layout import CACHE, LabError
-from .mirror import apt_options, mirror
 
 PACKAGES = """
 pacemaker corosync corosync-qdevice corosync-qnetd pacemaker-cli-utils pcs crmsh sbd
@@ -94,8 +94,7 @@ def build(root, suite):
     shutil.rmtree(part, ignore_errors=True)
     log = CACHE / f"root-{suite}.log"
     hooks = [f"--customize-hook={hook}" for hook in CUSTOMISE]
-    command = ["mmdebstrap", "--mode=root", "--variant=minbase", f"--include={','.join(names)}", *hooks,
-               *(f"--aptopt={option}" for option in apt_options()), suite, str(part), f"deb {mirror()} {suite} main"]  # fmt: skip
+    command = mmdebstrap(suite, part, "--variant=minbase", f"--include={','.join(names)}", *hooks)
     with open(log, "w") as output:
         done = subprocess.run(command, stdout=output, stderr=subprocess.STDOUT, timeout=1800)
     if done.returncode != 0:

@@ -3,9 +3,9 @@
 import os
 from pathlib import Path
 
+from ..bootstrap import mmdebstrap
 from ..cache import cached
 from ..layout import SOURCE
-from ..mirror import apt_options, mirror
 from ..process import run
 
 SLOWDOWN = 2  # of a host that runs a cluster without hardware virtualization
@@ -32,8 +32,7 @@ def slow_clock(slowdown: int) -> Path:
 def with_nested_guests() -> Path:
     """The same qemu on every machine: its emulation of nested guests is fragile."""
     def unpack(tree: Path) -> None:
-        run("mmdebstrap", "--mode=root", "--variant=extract", "--include=qemu-system-x86",
-            *(f"--aptopt={option}" for option in apt_options()), "trixie", tree, f"deb {mirror()} trixie main", timeout=1800)
+        run(*mmdebstrap("trixie", tree, "--variant=extract", "--include=qemu-system-x86"), timeout=1800)
 
     return cached("emulator", ["trixie"], unpack)
 

@@ -5,9 +5,9 @@ import shutil
 from pathlib import Path
 
 from .. import addresses, files, witness
+from ..bootstrap import mmdebstrap
 from ..cache import cached
 from ..layout import ALL_NETWORKS, STATE, XEN_HOSTS, Layout, Node, fabrics
-from ..mirror import apt_options, mirror
 from ..node import own_disk
 from ..process import run
 from ..quick_start import image, page
@@ -59,11 +59,10 @@ def bootstrap(tree: Path, suite: str, packages: list[str]) -> None:
     settings = tree.with_suffix(".settings")
     for name, text in SETTINGS.items():
         files.write(settings / name, text)
-    options = ['APT::Install-Recommends "true"', *apt_options()]
-    run("mmdebstrap", "--mode=root", "--variant=important", f"--include={','.join(packages)}",
-        f"--setup-hook=sync-in {settings} /", "--dpkgopt=force-unsafe-io",
-        "--dpkgopt=path-exclude=/usr/share/locale/*", "--skip=cleanup/apt/lists",
-        *(f"--aptopt={option}" for option in options), suite, tree, f"deb {mirror()} {suite} main", timeout=3600)  # fmt: skip
+    run(*mmdebstrap(suite, tree, "--variant=important", f"--include={','.join(packages)}",
+                    f"--setup-hook=sync-in {settings} /", "--dpkgopt=force-unsafe-io",
+                    "--dpkgopt=path-exclude=/usr/share/locale/*", "--skip=cleanup/apt/lists",
+                    '--aptopt=APT::Install-Recommends "true"'), timeout=3600)  # fmt: skip
     shutil.rmtree(settings)
 
 

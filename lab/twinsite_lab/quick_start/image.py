@@ -7,9 +7,9 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from .. import root
+from ..bootstrap import mmdebstrap
 from ..cache import cached
 from ..layout import GUEST_ADDRESS, SOURCE
-from ..mirror import apt_options, mirror
 from ..process import run
 
 OVERLAY = SOURCE / "guest" / "debian"
@@ -52,11 +52,9 @@ def ensure() -> Image:
 
 def install(tree: Path) -> None:
     print("lab: installing the Debian guest's packages (a few minutes, once)", flush=True)
-    suite = root.machine_suite()
-    run("mmdebstrap", "--mode=root", "--variant=apt", f"--include={','.join(PACKAGES)}",
-        *(f"--dpkgopt=path-exclude={pattern}" for pattern in EXCLUDED), *(f"--aptopt={option}" for option in apt_options()),
-        f"--essential-hook={NO_DEFAULT_DATABASE}", f"--customize-hook={UNPACK_KERNEL}",
-        suite, tree, f"deb {mirror()} {suite} main", timeout=1800)  # fmt: skip
+    run(*mmdebstrap(root.machine_suite(), tree, "--variant=apt", f"--include={','.join(PACKAGES)}",
+                    *(f"--dpkgopt=path-exclude={pattern}" for pattern in EXCLUDED),
+                    f"--essential-hook={NO_DEFAULT_DATABASE}", f"--customize-hook={UNPACK_KERNEL}"), timeout=1800)  # fmt: skip
 
 
 def boot_sector(loader: bytes, size_mib: int) -> bytes:
