@@ -40,6 +40,7 @@ public:
     void accept_loss_of(const std::vector<std::string>& guests) {
         result_.loss_accepted.insert(guests.begin(), guests.end());
     }
+    [[nodiscard]] bool failed() const { return !result_.failures.empty(); }
     EventResult done() { return std::move(result_); }
 
 private:

@@ -47,6 +47,9 @@ EventResult one_after_the_other(Stage& stage) {
     Script script(stage);
     await_home(script, seconds(120));
     for (const std::string& node : stage.plan().node_names) {
+        if (script.failed()) {
+            return script.done(); // draining another node could stop the whole cluster
+        }
         upgrade(script, node);
         const bool last = node == stage.plan().node_names.back();
         const std::string said =
