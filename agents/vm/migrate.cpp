@@ -29,6 +29,8 @@ constexpr Milliseconds look_timeout{5000};
 constexpr Milliseconds stuck_disk_timeout{2000};
 /// libiscsi tries to reconnect at least every 30 s.
 constexpr Milliseconds reconnection_wait{45000};
+constexpr Milliseconds earlier_transfer_wait{180000};
+constexpr Milliseconds earlier_transfer_interval{1000};
 
 /// libvirt names what failed, a disk's path say, at the end of its messages.
 std::string keep_end(const std::string& text, std::size_t limit) {
@@ -74,6 +76,34 @@ Result<TargetView> look_at_target(const Context& context, const Definition& defi
                     fmt::format("{} cannot host the guest: {}", node, target.error().message));
     }
     return target;
+}
+
+/// An interrupted transfer keeps its job here, and its paused domain on the target, until the data
+/// that was in transit has arrived. Either of them makes the next migration fail.
+void await_earlier_transfer(const Context& context, const Definition& definition,
+                            PlannedMigration& plan, const std::string& daemon_uri) {
+    const Deadline end = plan.deadline();
+    const Deadline patience =
+        end.within(context.clock, std::min(earlier_transfer_wait, end.left(context.clock) / 2));
+    const auto remains = [&] {
+        const auto job = context.hypervisor.job(definition.identity, soon(context, patience))
+                             .value_or(hypervisor::Job::none);
+        if (job == hypervisor::Job::migration_out || job == hypervisor::Job::silent) {
+            return true;
+        }
+        if (!plan.is_retry()) {
+            return false;
+        }
+        const auto target = context.migrator.inspect_target(
+            daemon_uri, definition, patience.within(context.clock, target_timeout));
+        return target && target->already_active;
+    };
+    if (remains()) {
+        log::notice("waiting for the previous migration of domain {} to end",
+                    definition.identity.name);
+        poll_until(context.clock, patience, earlier_transfer_interval,
+                   [&] { return plan.must_yield() || !remains(); });
+    }
 }
 
 /// Hold the migration and mark the guest as being in it.
@@ -427,14 +457,24 @@ ocf::Outcome VmAgent::migrate_to() {
     if (!daemon_uri) {
         return ocf::Outcome::of(daemon_uri.error());
     }
-    Observation seen =
-        observe_settled(context_, definition->identity,
-                        context_.request.deadline.within(context_.clock, look_timeout), true);
+    const auto look = [&] {
+        return observe_settled(context_, definition->identity,
+                               context_.request.deadline.within(context_.clock, look_timeout),
+                               true);
+    };
+    Observation seen = look();
     if (is_gone(seen) && plan.has_just_succeeded()) {
         return plan.arrive();
     }
     if (auto later = is_running_here(seen) ? plan.postpone() : std::nullopt) {
         return std::move(*later);
+    }
+    if (is_running_here(seen) && plan.is_last_retry()) {
+        await_earlier_transfer(context_, *definition, plan, *daemon_uri);
+        seen = look();
+        if (plan.has_yielded() && is_running_here(seen)) {
+            return plan.yield();
+        }
     }
     if (auto refusal = refuse_departure(context_, *definition, plan, seen)) {
         if (!is_running_here(seen)) {

@@ -18,6 +18,10 @@ public:
     /// A new DC repeats the actions that are in progress.
     [[nodiscard]] bool has_just_succeeded() const { return attempts_.arrived_on == target_; }
     [[nodiscard]] bool is_retry() const { return attempts_.began_on == target_; }
+    /// An earlier transfer has begun, to any target, and the guest is restarted if this one fails.
+    [[nodiscard]] bool is_last_retry() const {
+        return !attempts_.began_on.empty() && !why_it_must_leave().empty();
+    }
     /// The transfer begins, and may leave a paused domain on the target.
     void begin();
     /// For a guest that is running: how the action ends if the migration must not begin now.

@@ -133,6 +133,65 @@ TEST_F(PlannedMigrations, a_host_that_shuts_down_has_time_left_for_its_guests) {
     EXPECT_LT(took, 90s);
 }
 
+/// The migration of a host that is shutting down has yielded, and Pacemaker repeats it.
+class RepeatedEvacuation : public PlannedMigrations {
+protected:
+    void interrupt() {
+        set_attribute("a", "shutdown", std::to_string(std::time(nullptr)));
+        const Milliseconds usual = std::exchange(host.migration_takes, 10min);
+        host.later(30s, [this] { replan(std::string(migration) + fencing); });
+        expect_kept("so that Pacemaker can fence c");
+        host.migration_takes = usual;
+        host.done.clear();
+        replan(migration);
+    }
+};
+
+TEST_F(RepeatedEvacuation, waits_until_the_interrupted_transfer_has_left_the_target) {
+    interrupt();
+    host.target->already_active = true;
+    host.later(45s, [this] { host.target->already_active = false; });
+    EXPECT_EQ(perform("migrate_to").code, ExitCode::success);
+    EXPECT_LT(took, 60s);
+}
+
+TEST_F(RepeatedEvacuation, waits_until_the_interrupted_transfer_has_ended_here) {
+    interrupt();
+    set("CRM_meta_migrate_target", "c");
+    replan("<rsc_action action='migrate' resource='vm_rot' source='a' dest='c'/>");
+    const auto set_job = [this](hypervisor::Job job) {
+        if (host.domain) {
+            host.domain->job = job;
+        }
+    };
+    set_job(hypervisor::Job::migration_out);
+    host.mark_fails = Error{ErrorKind::conflict, "cannot acquire state change lock"};
+    host.later(45s, [&] {
+        set_job(hypervisor::Job::none);
+        host.mark_fails.reset();
+    });
+    EXPECT_EQ(perform("migrate_to").code, ExitCode::success);
+}
+
+TEST_F(RepeatedEvacuation, yields_to_recovery_while_it_waits) {
+    interrupt();
+    host.target->already_active = true;
+    host.later(20s, [this] {
+        replan(std::string(migration) +
+               "<rsc_action action='start' resource='vm_other' node='c'/>");
+    });
+    expect_kept("so that Pacemaker can start vm_other");
+    EXPECT_LT(took, 24s);
+}
+
+TEST_F(RepeatedEvacuation, is_recovered_if_the_domain_remains_on_the_target) {
+    interrupt();
+    host.target->already_active = true;
+    expect_recovered();
+    EXPECT_FALSE(host.did("migrate"));
+    EXPECT_LT(took, 190s);
+}
+
 TEST_F(PlannedMigrations, under_arbitration_it_cannot_stay_away_from_its_lun) {
     arbitrated = true;
     fail_transfers();
