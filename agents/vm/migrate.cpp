@@ -87,7 +87,7 @@ void await_earlier_transfer(const Context& context, const Definition& definition
         end.within(context.clock, std::min(earlier_transfer_wait, end.left(context.clock) / 2));
     const auto remains = [&] {
         const auto job = context.hypervisor.job(definition.identity, soon(context, patience))
-                             .value_or(hypervisor::Job::none);
+                             .value_or(hypervisor::Job::silent);
         if (job == hypervisor::Job::migration_out || job == hypervisor::Job::silent) {
             return true;
         }
@@ -96,7 +96,7 @@ void await_earlier_transfer(const Context& context, const Definition& definition
         }
         const auto target = context.migrator.inspect_target(
             daemon_uri, definition, patience.within(context.clock, target_timeout));
-        return target && target->already_active;
+        return !target || target->already_active;
     };
     if (remains()) {
         log::notice("waiting for the previous migration of domain {} to end",

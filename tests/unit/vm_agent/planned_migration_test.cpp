@@ -173,6 +173,26 @@ TEST_F(RepeatedEvacuation, waits_until_the_interrupted_transfer_has_ended_here) 
     EXPECT_EQ(perform("migrate_to").code, ExitCode::success);
 }
 
+TEST_F(RepeatedEvacuation, keeps_waiting_while_the_target_does_not_respond) {
+    interrupt();
+    const auto empty = host.target;
+    host.target->already_active = true;
+    host.later(10s, [this] { host.target = fail(ErrorKind::internal, "no response"); });
+    host.later(45s, [&] { host.target = empty; });
+    EXPECT_EQ(perform("migrate_to").code, ExitCode::success);
+}
+
+TEST_F(RepeatedEvacuation, keeps_waiting_while_libvirt_does_not_respond_here) {
+    interrupt();
+    host.target->already_active = true;
+    host.later(10s, [this] {
+        host.daemon = testing::Daemon::down;
+        host.target->already_active = false;
+    });
+    host.later(45s, [this] { host.daemon = testing::Daemon::answers; });
+    EXPECT_EQ(perform("migrate_to").code, ExitCode::success);
+}
+
 TEST_F(RepeatedEvacuation, yields_to_recovery_while_it_waits) {
     interrupt();
     host.target->already_active = true;
