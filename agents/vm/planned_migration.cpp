@@ -18,7 +18,9 @@ namespace twinsite::vm {
 namespace {
 
 constexpr Milliseconds report_interval{3000};
-constexpr Milliseconds report_timeout{2000};
+/// attrd_updater needs several seconds on a host whose guests use all of its processors.
+constexpr Milliseconds longest_attribute_timeout{8000};
+constexpr Milliseconds shortest_attribute_timeout{2000};
 /// That is of any use.
 constexpr Milliseconds shortest_failure_timeout{30000};
 /// For finding the guest after the transfer, and for the hold.
@@ -29,6 +31,12 @@ constexpr std::chrono::minutes longest_evacuation{16};
 
 attrd::PrivateAttribute progress_attribute(const Context& context) {
     return {PublishedProgress::attribute(context.request.resource()), context.commands};
+}
+
+Deadline for_attribute(const Context& context) {
+    return Deadline::after(context.clock,
+                           std::clamp(context.request.deadline.left(context.clock) / 3,
+                                      shortest_attribute_timeout, longest_attribute_timeout));
 }
 
 std::int64_t in_mib(std::uint64_t bytes) {
@@ -153,26 +161,27 @@ bool PlannedMigration::must_abort() {
 }
 
 void PlannedMigration::report(const hypervisor::MigrationProgress& progress) {
-    const TimePoint now = context_.clock.now();
-    if (!cluster_ || progress.total_bytes == 0 ||
-        (reported_ && now - *reported_ < report_interval)) {
+    const TimePoint began = context_.clock.now();
+    if (!cluster_ || progress.total_bytes == 0 || (next_report_ && began < *next_report_)) {
         return;
     }
-    reported_ = now;
     const PublishedProgress published{
         .target = target_,
         .total_mib = in_mib(progress.total_bytes),
         .remaining_mib = in_mib(progress.remaining_bytes),
         .kib_per_second = static_cast<std::int64_t>(progress.bytes_per_second >> 10U),
         .pass = static_cast<std::int64_t>(progress.iteration)};
-    static_cast<void>(progress_attribute(context_).set(context_.request.node(), published.value(),
-                                                       Deadline(now + report_timeout)));
+    static_cast<void>(progress_attribute(context_).set(
+        context_.request.node(), published.value(),
+        deadline().within(context_.clock, longest_attribute_timeout)));
+    // The migration cannot yield during a report, so reports get at most a third of the time.
+    next_report_ = std::max(began + report_interval, began + 3 * (context_.clock.now() - began));
 }
 
 void PlannedMigration::withdraw_progress() {
-    if (std::exchange(reported_, std::nullopt)) {
-        static_cast<void>(progress_attribute(context_).remove(
-            context_.request.node(), Deadline::after(context_.clock, report_timeout)));
+    if (std::exchange(next_report_, std::nullopt)) {
+        static_cast<void>(
+            progress_attribute(context_).remove(context_.request.node(), for_attribute(context_)));
     }
 }
 
@@ -182,11 +191,10 @@ void PlannedMigration::count_failure() const {
     if (!cluster_ || context_.clock.now() - began_ < shortest_failure_timeout) {
         return;
     }
-    const Deadline deadline = Deadline::after(context_.clock, 2 * report_timeout);
     const auto set = [&](const char* name, std::int64_t value) {
         return attrd::NodeAttribute(fmt::format("{}-{}#migrate_to_0", name, resource_),
                                     context_.commands, context_.request.node())
-            .set(std::to_string(value), deadline);
+            .set(std::to_string(value), for_attribute(context_));
     };
     if (const Status done =
             set("last-failure", unix_time()).and_then([&] { return set("fail-count", 1); });
@@ -196,8 +204,6 @@ void PlannedMigration::count_failure() const {
 }
 
 ocf::Outcome PlannedMigration::hold(ocf::Outcome failure, const site::MigrationHold& wanted) {
-    count_failure();
-    withdraw_progress();
     std::vector<site::Lease> outdated = own_leases(site::hold_token(resource_));
     std::ranges::copy(own_leases(site::block_token(resource_)), std::back_inserter(outdated));
     const Status held = start_keeper(context_, std::string(keeper_task_)).and_then([&] {
@@ -207,6 +213,8 @@ ocf::Outcome PlannedMigration::hold(ocf::Outcome failure, const site::MigrationH
         log::error("cannot keep Pacemaker from restarting the guest: {}", held.error().message);
         end_keeper(context_);
     }
+    count_failure(); // after the hold, which needs the remaining time more
+    withdraw_progress();
     return failure;
 }
 

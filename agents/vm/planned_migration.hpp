@@ -66,7 +66,7 @@ private:
     bool repeats_yield_ = false;
     std::string held_up_;
     std::string_view keeper_task_;
-    std::optional<TimePoint> reported_;
+    std::optional<TimePoint> next_report_;
 };
 
 } // namespace twinsite::vm

@@ -252,7 +252,10 @@ Status FakeHost::migrate(const DomainIdentity&, const MigrationRequest& request,
         return asked;
     }
     migration = request;
-    progress({.total_bytes = 2, .remaining_bytes = 1, .iteration = 1, .bytes_per_second = 1});
+    const auto tell = [&] {
+        progress({.total_bytes = 2, .remaining_bytes = 1, .iteration = 1, .bytes_per_second = 1});
+    };
+    tell();
     if (during_migration) {
         during_migration();
     }
@@ -263,6 +266,7 @@ Status FakeHost::migrate(const DomainIdentity&, const MigrationRequest& request,
         }
         clock_.pause(Milliseconds(1000));
         let_happen();
+        tell();
     }
     if (migration_fails) {
         return fail(*migration_fails);
@@ -409,8 +413,16 @@ Result<std::optional<Milliseconds>> FakeHost::silence(const Definition&, pid_t) 
     return silence_of_disks;
 }
 
-Result<process::Output> FakeHost::run(const process::Command& command, const Deadline&) {
+Result<process::Output> FakeHost::run(const process::Command& command, const Deadline& deadline) {
     done.push_back("run " + command.text());
+    for (const auto& [words, takes] : slow_commands) {
+        if (command.text().contains(words)) {
+            clock_.pause(std::min(takes, deadline.left(clock_)));
+            if (deadline.passed(clock_)) {
+                return fail(ErrorKind::timeout, command.text() + " timed out");
+            }
+        }
+    }
     last_input = command.input;
     return programs ? programs(command.argv) : command_output;
 }

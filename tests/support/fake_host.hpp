@@ -78,6 +78,8 @@ public:
     process::Output command_output;
     /// Answers instead of COMMAND_OUTPUT.
     std::function<process::Output(const std::vector<std::string>&)> programs;
+    /// A command with any of these words needs that long, and has no effect if it times out.
+    std::map<std::string, Milliseconds> slow_commands;
 
     // What a test looks at.
     std::vector<std::string> done;

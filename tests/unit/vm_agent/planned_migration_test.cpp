@@ -253,6 +253,39 @@ TEST_F(PlannedMigrations, a_late_failure_does_not_expire_before_it_has_happened)
     EXPECT_TRUE(ran("--name=last-failure-vm_rot#migrate_to_0"));
 }
 
+TEST_F(PlannedMigrations, a_busy_host_publishes_and_withdraws_its_progress) {
+    host.slow_commands["twinsite-progress"] = 4s;
+    EXPECT_EQ(perform("migrate_to").code, ExitCode::success);
+    EXPECT_TRUE(ran("twinsite-progress-vm_rot --node=a --update=b,"));
+    EXPECT_TRUE(ran("twinsite-progress-vm_rot --node=a --delete"));
+}
+
+TEST_F(PlannedMigrations, a_busy_host_spends_at_most_a_third_of_the_time_on_progress) {
+    host.slow_commands["twinsite-progress"] = 4s;
+    host.migration_takes = 10min;
+    EXPECT_EQ(perform("migrate_to").code, ExitCode::success);
+    const auto reports = std::ranges::count_if(commands, [](const std::string& each) {
+        return each.contains("twinsite-progress-vm_rot --node=a --update");
+    });
+    EXPECT_THAT(reports, ::testing::AllOf(::testing::Ge(40), ::testing::Le(10min / 4s / 3 + 1)));
+}
+
+TEST_F(PlannedMigrations, a_busy_host_counts_a_late_failure) {
+    host.slow_commands["#migrate_to_0"] = 4s;
+    fail_transfers();
+    host.migration_takes = 11min;
+    expect_kept("connection reset");
+    EXPECT_TRUE(ran("--node=a --name=fail-count-vm_rot#migrate_to_0 --update=1"));
+}
+
+TEST_F(PlannedMigrations, an_unresponsive_attribute_manager_leaves_time_to_keep_the_guest) {
+    host.slow_commands = {{"twinsite-progress", 1h}, {"#migrate_to_0", 1h}, {"--modify", 1s}};
+    give(60s);
+    host.migration_takes = 10min;
+    expect_kept("at the timeout of 60 s");
+    EXPECT_LT(took, 60s);
+}
+
 TEST_F(PlannedMigrations, a_timeout_names_its_remedy) {
     give(60s);
     host.migration_takes = 10min;
