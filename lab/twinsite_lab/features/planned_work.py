@@ -263,6 +263,25 @@ def storage_host_reboots(lab: Lab) -> None:
     event(lab, "storage host reboots", action)
 
 
+def migrating(lab: Lab, among: set[str]) -> set[str]:
+    found = {each["where"] for each in lab.query("status")["findings"] if each["code"] == "vm-migrating"}
+    return {name for name in among if f"vm_{name}" in found}
+
+
+def await_migration(lab: Lab, among: set[str]) -> None:
+    wait_for("a migration", lambda: migrating(lab, among), 180, interval=1)
+
+
+def crash_and_recover(lab: Lab, guest: str) -> None:
+    lab.output(f"pkill -KILL -f '[g]uest={guest},'", on=host_of(lab, guest))
+    Counter(lab, guest).wait_for_writes(LONGEST_RECOVERY)
+
+
+def rejoin_when_empty(lab: Lab, node: Node) -> None:
+    wait_for("the guests to leave", lambda: not guests_on(node), RECOVERY)
+    lab.output("systemctl stop pacemaker && systemctl start pacemaker", on=node)
+
+
 def host_shuts_down(lab: Lab) -> None:
     """Its migrations yield to a recovery, and it stays in the cluster until its guests have left."""
     node = lab.node("rz2-b")
@@ -270,19 +289,14 @@ def host_shuts_down(lab: Lab) -> None:
     victim = next(name for name in SMALL if name not in leaving)
     require(bool(leaving), f"{node.name} has no guest")
 
-    def await_migration() -> None:
-        wait_for("a migration", lambda: any(finding(lab, "vm-migrating", f"vm_{name}") for name in leaving), 180, interval=1)
-
     def action() -> None:
         with slowly(lab, 20):
             lab.output("systemctl --no-block stop pacemaker", on=node)
-            await_migration()
-            lab.output(f"pkill -KILL -f '[g]uest={victim},'", on=host_of(lab, victim))
-            Counter(lab, victim).wait_for_writes(LONGEST_RECOVERY)
-            await_migration()
+            await_migration(lab, leaving)
+            crash_and_recover(lab, victim)
+            await_migration(lab, leaving)
             require(guests_on(node) == leaving, "no migration has yielded")
-        wait_for("the guests to leave", lambda: not guests_on(node), RECOVERY)
-        lab.output("systemctl stop pacemaker && systemctl start pacemaker", on=node)
+        rejoin_when_empty(lab, node)
 
     event(lab, "host shuts down during a recovery", action, frozenset({victim}))
     come_to_rest(lab)
@@ -317,10 +331,60 @@ def failing_standby(lab: Lab) -> None:
     event(lab, "their host fails", power_cut, frozenset(held[1:]))
 
 
+@contextlib.contextmanager
+def stalled(lab: Lab, names: set[str], source: Node) -> Iterator[None]:
+    """Suspends the processes that receive these guests, so that their migrations cannot end on the destination."""
+    others = [node for node in lab.layout.nodes.values() if node is not source]
+    receivers = [each for node in others for each in instances.on_node(node) if each.guest in names]
+    require(bool(receivers), f"no host is receiving {sorted(names)}")
+    try:
+        for each in receivers:
+            lab.output(f"kill -STOP {each.pid}", on=lab.node(each.node))
+        yield
+    finally:
+        for each in receivers:  # libvirt may have ended it
+            remote.call(lab.node(each.node), f"kill -CONT {each.pid}", timeout=20, check=False)
+
+
+def destination_stalls(lab: Lab) -> None:
+    """A host shuts down, and Pacemaker repeats a migration before the interrupted one has ended."""
+    come_to_rest(lab)
+    node = lab.node("rz2-b")
+    leaving = guests_on(node)
+    victim = next(name for name in SMALL if name not in leaving)
+    require(bool(leaving), f"{node.name} has no guest")
+
+    def waits() -> int:
+        return int(lab.output("grep -a 'waiting for the previous migration' /var/log/pacemaker/pacemaker.log | wc -l", on=node))
+
+    def lasting_actions() -> set[str]:
+        """The guests whose migrate_to has been running for longer than a refusal takes."""
+        listing = lab.output("for each in $(pgrep --older 20 --full ' migrate_to$'); do "
+                             "grep -z ^OCF_RESOURCE_INSTANCE= /proc/$each/environ; done | tr '\\0' ' '", on=node)
+        return set(re.findall(r"=vm_(\S+)", listing))
+
+    def action() -> None:
+        with contextlib.ExitStack() as stall:
+            with slowly(lab, 20):
+                lab.output("systemctl --no-block stop pacemaker", on=node)
+                await_migration(lab, leaving)
+                interrupted = migrating(lab, leaving)
+                stall.enter_context(stalled(lab, interrupted, node))
+                crash_and_recover(lab, victim)
+            wait_for("a repeated migration", lambda: interrupted & lasting_actions() or interrupted - guests_on(node),
+                     RECOVERY, interval=1)
+        rejoin_when_empty(lab, node)
+
+    before = waits()
+    event(lab, "destination stalls during a shutdown", action, frozenset({victim}))
+    require(waits() > before, "no migration had to wait")
+    come_to_rest(lab)
+
+
 def stop(lab: Lab) -> None:
     for name in (GUEST, *SMALL):
         lab.run(f"twinsite vm stop {name} --force --yes")
 
 
 STEPS = (guests, storage_host_fails, long_migration, controller_fails, unfit_host, plan_changes, storage_host_reboots,
-         host_shuts_down, failing_standby, stop)
+         host_shuts_down, failing_standby, destination_stalls, stop)
