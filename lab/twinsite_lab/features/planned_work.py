@@ -194,6 +194,9 @@ def unfit_host(lab: Lab) -> None:
     """First twinsited keeps the guest off the host. Without its report, the migration fails."""
     constraint = lab.output(f"cibadmin -Q --xpath \"//rsc_location[@id='twinsite-host-{VM}']\"")
     home = lab.node(ElementTree.fromstring(constraint).attrib["node"])
+    if host_of(lab, GUEST) is not home:  # an earlier step has moved it manually, so it would not return
+        lab.run(f"crm_resource --move --resource {VM} --node {home.name}")
+        end_migration(lab, home)
     # After `crm_resource --ban`, a manual move, the guest would not return. With -INFINITY, the host would not need its bridge.
     away = f"""--scope constraints --xml-text '<rsc_location id="away" rsc="{VM}" node="{home.name}" score="-1000"/>'"""
 
