@@ -13,7 +13,7 @@ install(FILES ${PROJECT_SOURCE_DIR}/share/topology.schema.json ${PROJECT_SOURCE_
         DESTINATION ${TWINSITE_DATA_DIR})
 install(DIRECTORY ${PROJECT_SOURCE_DIR}/share/monitoring DESTINATION ${TWINSITE_DATA_DIR})
 install(DIRECTORY ${PROJECT_SOURCE_DIR}/share/systemd/ DESTINATION lib/systemd/system
-        PATTERN 10-sandbox.conf EXCLUDE)
+        PATTERN 10-sandbox.conf EXCLUDE PATTERN *.in EXCLUDE)
 install(DIRECTORY ${PROJECT_SOURCE_DIR}/share/systemd/pacemaker.service.d/
         DESTINATION lib/systemd/system/pacemaker_remote.service.d PATTERN 60-* EXCLUDE)
 foreach(service load metrics site-map)

@@ -75,6 +75,19 @@ TEST_F(Units, the_daemon_comes_with_pacemaker_works_in_its_sandbox_and_is_replac
     await("twinsited status");
 }
 
+std::string arguments_of_restarted_libvirtd() {
+    return type("systemctl daemon-reload; systemctl restart libvirtd\n"
+                "ps -o args= -p $(systemctl show -P MainPID libvirtd)");
+}
+
+TEST_F(Units, libvirtd_has_no_idle_timeout_and_keeps_the_arguments_of_an_admin) {
+    type(R"(sed '/^Environment=LIBVIRTD_ARGS/s/--timeout 120/--verbose/' \
+                /lib/systemd/system/libvirtd.service >/etc/systemd/system/libvirtd.service)");
+    EXPECT_EQ(arguments_of_restarted_libvirtd(), "/usr/sbin/libvirtd --verbose\n");
+    type("rm /etc/systemd/system/libvirtd.service");
+    EXPECT_EQ(arguments_of_restarted_libvirtd(), "/usr/sbin/libvirtd\n");
+}
+
 TEST_F(Units, the_timers_write_their_files_from_inside_the_sandbox) {
     type(R"(mkdir -p /var/lib/prometheus/node-exporter
             systemctl start twinsite-load twinsite-metrics twinsite-site-map
